@@ -1,7 +1,7 @@
-"""Reads what other DNS providers export, and converts it to documents. Each format is one file here with a PROVIDER.
+"""Converts what other DNS providers export to a configuration. Each format is one file here with a PROVIDER.
 
 export        the files of an export
-conversion    collects names, servers and decisions, and writes documents
+conversion    collects names, servers and decisions, and writes the objects
 by_line       records that belong to a line, as several providers have them
 """
 
@@ -20,5 +20,6 @@ from trunkline.providers.export import Provider
 def providers() -> Mapping[str, Provider]:
     """All providers by name, in alphabetical order."""
     modules = (import_module(f"{__name__}.{module.name}") for module in iter_modules(__path__))
-    found: list[Provider] = [module.PROVIDER for module in modules if hasattr(module, "PROVIDER")]
-    return MappingProxyType({one.name: one for one in sorted(found, key=lambda one: one.name)})
+    defined: list[Provider] = [module.PROVIDER for module in modules if hasattr(module, "PROVIDER")]
+    defined.sort(key=lambda provider: provider.name)
+    return MappingProxyType({provider.name: provider for provider in defined})

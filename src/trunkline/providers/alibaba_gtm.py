@@ -3,83 +3,92 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any, NamedTuple
 
 from trunkline.documents.dns_name import normalize_name
 from trunkline.lines.catalogue import canonical
-from trunkline.providers.conversion import DEFAULT, Body, Conversion, usable_name
+from trunkline.providers.conversion import Body, Conversion, usable_name
 from trunkline.providers.export import ExportFile, Json, require_all
 
+
+class _List(NamedTuple):
+    """A list in responses, such as `{"Addresses": {"Address": [...]}}`."""
+
+    inner_key: str
+    id_field: str
+
+
 LISTS = {
-    "InstanceConfigs": ("InstanceConfig", "ConfigId"),
-    "AddressPools": ("AddressPool", "AddressPoolId"),
-    "Addresses": ("Address", "AddressId"),
-    "Templates": ("Template", "TemplateId"),
+    "InstanceConfigs": _List("InstanceConfig", "ConfigId"),
+    "AddressPools": _List("AddressPool", "AddressPoolId"),
+    "Addresses": _List("Address", "AddressId"),
+    "Templates": _List("Template", "TemplateId"),
 }
-"""Lists in responses: the name inside, and what identifies an entry."""
+
+MONITOR_NUMBERS = {"Interval": "interval", "EvaluationCount": "evaluation_count", "FailureRate": "failure_rate"}
+PING_FIELDS = {"packetNum": "packets", "packetLossRate": "loss_rate"}
+HTTP_FIELDS = {"host": "host", "path": "path", "code": "status_threshold", "followRedirect": "follow_redirects"}
+EXTENDED_FIELDS = {"ping": PING_FIELDS, "tcp": {}, "https": {**HTTP_FIELDS, "sni": "sni"}}
+"""The fields in a template's `ExtendInfo` with their names in trunkline, by protocol. Others have those of HTTP."""
 
 
 class Responses:
     """The objects of all responses by their ids. A later response may have fields that an earlier one lacks."""
 
     def __init__(self) -> None:
-        self._found: dict[str, dict[str, dict[str, Any]]] = {name: {} for name in LISTS}
+        self._objects: dict[str, dict[str, dict[str, Any]]] = {list_name: {} for list_name in LISTS}
         self._totals: dict[str, int] = {}
 
     def take(self, response: Json) -> bool:
-        """Keeps the objects of a response; False if it has none."""
-        if "ConfigId" in response:
-            self._keep("InstanceConfigs", response)
-            return True
-        if "TemplateId" in response:
-            self._keep("Templates", response)
-            return True
-        if "AddressPoolId" in response or "AddressId" in response:
-            self._keep("AddressPools" if "AddressPoolId" in response else "Addresses", response)
-            return True
-        for name in LISTS:
-            if name in response:
-                for one in _list(response, name):
-                    self._keep(name, one)
-                self._totals[name] = int(response.get("TotalItems", 0))
+        """Keeps the objects of a response, which is one object or a list; False if it has none."""
+        for list_name in ("InstanceConfigs", "Templates", "AddressPools", "Addresses"):
+            if LISTS[list_name].id_field in response:
+                self._keep(list_name, response)
+                return True
+        for list_name in LISTS:
+            if list_name in response:
+                for entry in _entries(response, list_name):
+                    self._keep(list_name, entry)
+                self._totals[list_name] = int(response.get("TotalItems", 0))
                 return True
         return False
 
     def add_to(self, conversion: Conversion, file: ExportFile) -> None:
-        """Adds everything as documents. Refuses lists with missing pages."""
-        for name, total in self._totals.items():
-            require_all(file, name, len(self._found[name]), total, "export all pages, and give all files")
-        names = {section: _Names(self._found[section].values()) for section in LISTS}
-        for one in self._found["Templates"].values():
-            _add(conversion, "monitors", _monitor(one, names["Templates"]))
-        for one in self._found["Addresses"].values():
-            _add(conversion, "addresses", _address(one, names, conversion))
-        for one in self._found["AddressPools"].values():
-            _add(conversion, "pools", _pool(one, names))
-        for one in self._found["InstanceConfigs"].values():
-            domain = _access_domain(one, names["AddressPools"])
-            conversion.zones.add(normalize_name(str(one["ScheduleZoneName"])))
+        """Adds all objects to the conversion. Refuses lists with missing pages."""
+        for list_name, total in self._totals.items():
+            require_all(file, list_name, len(self._objects[list_name]), total, "export all pages, and give all files")
+        names = {list_name: _Names(objects.values()) for list_name, objects in self._objects.items()}
+        for template in self._objects["Templates"].values():
+            _add(conversion, "monitors", _monitor(template, names["Templates"]))
+        for address in self._objects["Addresses"].values():
+            _add(conversion, "addresses", _address(address, names, conversion))
+        for pool in self._objects["AddressPools"].values():
+            _add(conversion, "pools", _pool(pool, names))
+        for instance in self._objects["InstanceConfigs"].values():
+            domain = _access_domain(instance, names["AddressPools"])
+            conversion.zones.add(normalize_name(str(instance["ScheduleZoneName"])))
             conversion.documents["access_domains"][f"{domain['name']}/{domain['type']}"] = domain
 
-    def _keep(self, section: str, one: Json) -> None:
-        """Also keeps the objects inside it."""
-        known = self._found[section].setdefault(str(one[LISTS[section][1]]), {})
-        known |= {name: value for name, value in one.items() if value not in (None, "", {}, [])}
-        for inner in ("AddressPools", "Addresses"):
-            for part in _list(one, inner):
-                self._keep(inner, part)
+    def _keep(self, list_name: str, entry: Json) -> None:
+        """Keeps an object, and the objects inside it."""
+        entry_id = str(entry[LISTS[list_name].id_field])
+        fields = self._objects[list_name].setdefault(entry_id, {})
+        fields |= {name: value for name, value in entry.items() if value not in (None, "", {}, [])}
+        for inner_list in ("AddressPools", "Addresses"):
+            for inner_entry in _entries(entry, inner_list):
+                self._keep(inner_list, inner_entry)
 
 
 class _Names:
-    """A unique name for each object. Their own names may be used twice."""
+    """A unique name for each object, by its id. Their own names may be used twice."""
 
-    def __init__(self, objects: Sequence[Json] | Any) -> None:
+    def __init__(self, entries: Iterable[Json]) -> None:
         self._by_id: dict[str, str] = {}
-        for one in objects:
-            id = next(str(one[key]) for _, key in LISTS.values() if key in one)
-            name = usable_name(str(one.get("AddressPoolName") or one.get("Name") or one.get("Address") or id))
-            self._by_id[id] = name if name not in self._by_id.values() else f"{name} ({id})"
+        for entry in entries:
+            id = next(str(entry[id_field]) for _, id_field in LISTS.values() if id_field in entry)
+            name = usable_name(str(entry.get("AddressPoolName") or entry.get("Name") or entry.get("Address") or id))
+            self._by_id[id] = f"{name} ({id})" if name in self._by_id.values() else name
 
     def __getitem__(self, id: object) -> str:
         return self._by_id.get(str(id), str(id))
@@ -88,94 +97,101 @@ class _Names:
         return str(id) in self._by_id
 
 
-def _list(response: Json, name: str) -> Sequence[Any]:
-    """A list of objects: `{"Addresses": {"Address": [...]}}`."""
-    found = response.get(name)
-    return found.get(LISTS[name][0], []) if isinstance(found, Mapping) else ()
+def _entries(response: Json, list_name: str) -> Sequence[Any]:
+    wrapper = response.get(list_name)
+    return wrapper.get(LISTS[list_name].inner_key, []) if isinstance(wrapper, Mapping) else ()
 
 
 def _add(conversion: Conversion, section: str, body: Body) -> None:
     conversion.documents[section][body["name"]] = body
 
 
-def _monitor(one: Json, names: _Names) -> Body:
-    given = json.loads(one.get("ExtendInfo") or "{}")
-    protocol = one["Protocol"]
-    body: Body = {"name": names[one["TemplateId"]], "protocol": protocol}
-    fields = {"Interval": "interval", "EvaluationCount": "evaluation_count", "FailureRate": "failure_rate"}
-    body |= {ours: int(one[theirs]) for theirs, ours in fields.items() if one.get(theirs) is not None}
+def _filled_fields(entry: Json, **field_names: str) -> Body:
+    """The fields of an entry that have a value. `field_names` has their names in the export, by those in trunkline."""
+    return {ours: entry[theirs] for ours, theirs in field_names.items() if entry.get(theirs)}
+
+
+def _monitor(template: Json, names: _Names) -> Body:
+    protocol = template["Protocol"]
+    body: Body = {"name": names[template["TemplateId"]], "protocol": protocol}
+    for theirs, ours in MONITOR_NUMBERS.items():
+        if template.get(theirs) is not None:
+            body[ours] = int(template[theirs])
     body["evaluation_count"] = max(body.get("evaluation_count", 2), 1)
-    if one.get("Timeout"):
-        body["timeout"] = int(one["Timeout"]) / 1000
-    if protocol == "ping":
-        extra = {"packetNum": "packets", "packetLossRate": "loss_rate"}
-    else:
-        extra = {"host": "host", "path": "path", "code": "status_threshold", "followRedirect": "follow_redirects"}
-        extra |= {"sni": "sni"} if protocol == "https" else {}
-    if protocol != "tcp":
-        body |= {ours: given[theirs] for theirs, ours in extra.items() if given.get(theirs) not in (None, "")}
+    if template.get("Timeout"):
+        body["timeout"] = int(template["Timeout"]) / 1000
+    extended = json.loads(template.get("ExtendInfo") or "{}")
+    for theirs, ours in EXTENDED_FIELDS.get(protocol, HTTP_FIELDS).items():
+        if extended.get(theirs) not in (None, ""):
+            body[ours] = extended[theirs]
     return body
 
 
-def _address(one: Json, names: Mapping[str, _Names], conversion: Conversion) -> Body:
-    body: Body = {"name": names["Addresses"][one["AddressId"]], "endpoint": one["Address"]}
-    body |= {"enabled": False} if one.get("EnableStatus") == "disable" else {}
-    if one.get("AvailableMode") == "manual":
-        body |= {"mode": "manual", "manual_status": one.get("ManualAvailableStatus") or "available"}
-    body |= {"judgement": one["HealthJudgement"]} if one.get("HealthJudgement") else {}
-    body |= {"remark": one["Remark"]} if one.get("Remark") else {}
-    tasks = (one.get("HealthTasks") or {}).get("HealthTask", [])
-    if missing := [task for task in tasks if task["TemplateId"] not in names["Templates"]]:
+def _address(address: Json, names: Mapping[str, _Names], conversion: Conversion) -> Body:
+    body: Body = {"name": names["Addresses"][address["AddressId"]], "endpoint": address["Address"]}
+    if _is_disabled(address):
+        body["enabled"] = False
+    if address.get("AvailableMode") == "manual":
+        body |= {"mode": "manual", "manual_status": address.get("ManualAvailableStatus") or "available"}
+    body |= _filled_fields(address, judgement="HealthJudgement", remark="Remark")
+    templates = names["Templates"]
+    tasks = (address.get("HealthTasks") or {}).get("HealthTask", [])
+    if missing := [task for task in tasks if task["TemplateId"] not in templates]:
         template = missing[0].get("TemplateName") or missing[0]["TemplateId"]
         remedy = "export it with ListCloudGtmMonitorTemplates"
         conversion.decide(body["name"], f"its health check {template} is not in the export: {remedy}")
-    checks = [task for task in tasks if task not in missing]
-    if checks:
-        body["monitors"] = [*_checks(checks, names["Templates"])]
+    if known_tasks := [task for task in tasks if task not in missing]:
+        body["monitors"] = [
+            {"monitor": templates[task["TemplateId"]], **_filled_fields(task, port="Port")} for task in known_tasks
+        ]
     return body
 
 
-def _checks(tasks: Sequence[Json], names: _Names) -> Iterator[Body]:
-    for task in tasks:
-        yield {"monitor": names[task["TemplateId"]], **({"port": task["Port"]} if task.get("Port") else {})}
-
-
-def _pool(one: Json, names: Mapping[str, _Names]) -> Body:
-    body: Body = {"name": names["AddressPools"][one["AddressPoolId"]], "type": one["AddressPoolType"]}
-    body |= {"enabled": False} if one.get("EnableStatus") == "disable" else {}
-    body |= {"judgement": one["HealthJudgement"]} if one.get("HealthJudgement") else {}
-    body |= {"remark": one["Remark"]} if one.get("Remark") else {}
-    body |= _policy(one, "AddressLbStrategy")
-    members = sorted(_list(one, "Addresses"), key=_serial)
-    body["addresses"] = [_share("address", names["Addresses"][each["AddressId"]], each) for each in members]
+def _pool(pool: Json, names: Mapping[str, _Names]) -> Body:
+    body: Body = {"name": names["AddressPools"][pool["AddressPoolId"]], "type": pool["AddressPoolType"]}
+    if _is_disabled(pool):
+        body["enabled"] = False
+    body |= _filled_fields(pool, judgement="HealthJudgement", remark="Remark")
+    body |= _policy(pool, "AddressLbStrategy")
+    members = sorted(_entries(pool, "Addresses"), key=_serial)
+    body["addresses"] = [_reference("address", names["Addresses"][member["AddressId"]], member) for member in members]
     return body
 
 
-def _access_domain(one: Json, names: _Names) -> Body:
-    name = one.get("ScheduleDomainName") or f"{one['ScheduleHostname']}.{one['ScheduleZoneName']}"
-    body: Body = {"name": normalize_name(name.removeprefix("@.")), "type": one.get("ScheduleRrType", "A")}
-    body |= {"ttl": int(one["Ttl"])} if one.get("Ttl") else {}
-    body |= {"enabled": one.get("EnableStatus") != "disable"}
-    body |= {"remark": one["Remark"]} if one.get("Remark") else {}
-    body |= _policy(one, "AddressPoolLbStrategy")
-    pools = sorted(_list(one, "AddressPools"), key=_serial)
-    body["pools"] = [_share("pool", names[each["AddressPoolId"]], each) for each in pools]
+def _access_domain(instance: Json, pool_names: _Names) -> Body:
+    name = instance.get("ScheduleDomainName") or f"{instance['ScheduleHostname']}.{instance['ScheduleZoneName']}"
+    body: Body = {"name": normalize_name(name.removeprefix("@.")), "type": instance.get("ScheduleRrType", "A")}
+    if instance.get("Ttl"):
+        body["ttl"] = int(instance["Ttl"])
+    body["enabled"] = not _is_disabled(instance)
+    body |= _filled_fields(instance, remark="Remark")
+    body |= _policy(instance, "AddressPoolLbStrategy")
+    members = sorted(_entries(instance, "AddressPools"), key=_serial)
+    body["pools"] = [_reference("pool", pool_names[member["AddressPoolId"]], member) for member in members]
     return body
 
 
-def _policy(one: Json, field: str) -> Body:
-    mode = str(one.get("SequenceLbStrategyMode", "")).lower().replace("_", "")
-    found = {"policy": one.get(field) or "round_robin"}
-    return found | ({"sequence_mode": "non_preemptive"} if mode == "nonpreemptive" else {})
+def _is_disabled(entry: Json) -> bool:
+    return entry.get("EnableStatus") == "disable"
 
 
-def _serial(one: Json) -> int:
-    return int(one.get("SerialNumber") or 0)
+def _policy(entry: Json, policy_field: str) -> Body:
+    body = {"policy": entry.get(policy_field) or "round_robin"}
+    mode = str(entry.get("SequenceLbStrategyMode", "")).lower().replace("_", "")
+    if mode == "nonpreemptive":
+        body["sequence_mode"] = "non_preemptive"
+    return body
 
 
-def _share(kind: str, name: str, one: Json) -> Body:
-    body: Body = {kind: name}
-    body |= {"serial": one["SerialNumber"]} if one.get("SerialNumber") else {}
-    body |= {"weight": one["WeightValue"]} if (one.get("WeightValue") or 1) != 1 else {}
-    lines = (one.get("RequestSource") or {}).get("RequestSource") or []
-    return body | ({"lines": [canonical(line) for line in lines or (DEFAULT,)]} if lines else {})
+def _serial(member: Json) -> int:
+    return int(member.get("SerialNumber") or 0)
+
+
+def _reference(kind: str, name: str, member: Json) -> Body:
+    body: Body = {kind: name, **_filled_fields(member, serial="SerialNumber")}
+    weight = member.get("WeightValue") or 1
+    if weight != 1:
+        body["weight"] = weight
+    if lines := (member.get("RequestSource") or {}).get("RequestSource"):
+        body["lines"] = [canonical(line) for line in lines]
+    return body

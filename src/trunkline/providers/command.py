@@ -1,4 +1,4 @@
-"""The command import: converts the export of another provider to documents."""
+"""The command import: converts the export of another provider to a configuration."""
 
 from __future__ import annotations
 
@@ -21,6 +21,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.dns_name import normalize_name
 from trunkline.documents.reading.decode import decode_text
 from trunkline.documents.reading.read import read_data
+from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError, Problem
 from trunkline.lines.catalogue import published_codes
 from trunkline.providers import providers
@@ -33,7 +34,7 @@ Source = StrEnum("Source", {name: name for name in providers()})  # type: ignore
 _MONITOR = re.compile(r"(http|https|tcp|ping)(?::(\d{1,5}))?")
 _RECORDS = re.compile(r"records\.(\d+)\b")
 
-SOURCES = "; ".join(f"{one.name}: {one.title}" for one in providers().values())
+SOURCES = "; ".join(f"{provider.name}: {provider.title}" for provider in providers().values())
 
 
 def import_export(
@@ -58,9 +59,9 @@ def import_export(
     For example: trunkline import alidns records.json > gtm.yaml
     """
     with exit_codes():
-        conversion = Conversion(
-            {normalize_name(one) for one in zone or ()}, tuple(map(normalize_name, nameserver or ()))
-        )
+        zones = {normalize_name(name) for name in zone or ()}
+        name_servers = tuple(normalize_name(name) for name in nameserver or ())
+        conversion = Conversion(zones, name_servers)
         if monitor:
             conversion.monitor = conversion.add_monitor(_monitor(monitor))
         texts = [ExportFile(name_of(file), decode_text(read_limited(file))) for file in files]
@@ -70,7 +71,7 @@ def import_export(
 
 @gc_paused()
 def _convert(conversion: Conversion) -> str:
-    """The documents as YAML. Prints the summary as a message."""
+    """The configuration as YAML. Prints the summary as a message."""
     sections = {name: [*bodies] for name, bodies in conversion.sections().items()}
     _leave_out_invalid(sections.get("zones", []), conversion)
     text = sections_to_yaml(sections)
@@ -84,35 +85,48 @@ def _convert(conversion: Conversion) -> str:
 def _leave_out_invalid(zones: Sequence[Body], conversion: Conversion) -> None:
     """Removes records that cannot be served, such as those of a type that only the provider knows."""
     for zone in zones:
-        try:
-            (parsed,) = read_data({"zones": [zone]})
-            problems = [Problem("", one.field, one.reason) for one in parsed.document.contents.problems]  # type: ignore[attr-defined]
-        except DocumentError as error:
-            problems = [*error.problems]
-        found = {int(match[1]): one for one in problems if (match := _RECORDS.search(f"{one.place}.{one.field}"))}
-        for index, problem in found.items():
-            one = zone["records"][index]
-            name = zone["name"] if one["name"] == "@" else f"{one['name']}.{zone['name']}"
-            conversion.decide(name, f"{one['type']} {one['data'][0]} is left out: {problem.reason.parts[0]}")
-        zone["records"] = [one for index, one in enumerate(zone["records"]) if index not in found]
+        invalid: dict[int, Problem] = {}
+        for problem in _zone_problems(zone):
+            if match := _RECORDS.search(f"{problem.place}.{problem.field}"):
+                invalid[int(match[1])] = problem
+        for index, problem in invalid.items():
+            record_set = zone["records"][index]
+            name = zone["name"] if record_set["name"] == "@" else f"{record_set['name']}.{zone['name']}"
+            record = f"{record_set['type']} {record_set['data'][0]}"
+            conversion.decide(name, f"{record} is left out: {problem.reason.parts[0]}")
+        zone["records"] = [record_set for index, record_set in enumerate(zone["records"]) if index not in invalid]
+
+
+def _zone_problems(body: Body) -> Sequence[Problem]:
+    try:
+        (parsed,) = read_data({"zones": [body]})
+    except DocumentError as error:
+        return error.problems
+    assert isinstance(parsed.document, Zone)
+    return [Problem("", problem.field, problem.reason) for problem in parsed.document.contents.problems]
 
 
 def _print_summary(config: Config, conversion: Conversion) -> None:
     sets = sum(len(zone.records) for zone in config.zones.values())
     domains = [*config.access_domains.values()]
-    lines = {line for domain in domains for pool in domain.pools for line in pool.lines}
+    pool_refs = [ref for domain in domains for ref in domain.pools]
+    lines = {line for ref in pool_refs for line in ref.lines}
     parts = count(sets, "record set"), count(len(domains), "access domain"), count(len(lines), "line")
     print(", ".join(parts), file=sys.stderr)
     if conversion.decisions:
         print(f"{len(conversion.decisions):,} to look at:", file=sys.stderr)
-    for one in conversion.decisions:
-        print(escape(f"  {one.name}  {one.what}"), file=sys.stderr)
+    for decision in conversion.decisions:
+        print(escape(f"  {decision.name}  {decision.text}"), file=sys.stderr)
 
 
-def _monitor(given: str) -> Body:
-    if not (match := _MONITOR.fullmatch(given)):
+def _monitor(option: str) -> Body:
+    match = _MONITOR.fullmatch(option)
+    if match is None:
         raise typer.BadParameter(
-            f"{given!r} is not a protocol such as http, https:8443, tcp:22 or ping", param_hint="--monitor"
+            f"{option!r} is not a protocol such as http, https:8443, tcp:22 or ping", param_hint="--monitor"
         )
-    body: Body = {"name": given.replace(":", " "), "protocol": match[1]}
-    return body | ({"port": int(match[2])} if match[2] else {})
+    protocol, port = match.groups()
+    body: Body = {"name": option.replace(":", " "), "protocol": protocol}
+    if port:
+        body["port"] = int(port)
+    return body

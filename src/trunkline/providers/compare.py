@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, replace
 from datetime import datetime
 from typing import Annotated, NamedTuple
 
@@ -15,28 +15,28 @@ from rich.console import RenderableType
 from trunkline.cli.output import count
 from trunkline.cli.session import Session
 from trunkline.client import Client
+from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.dns_name import normalize_name, to_text
 from trunkline.documents.reading.read import read_data
-from trunkline.documents.reference import AddressReference, PoolReference
 from trunkline.errors import NotFound
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.providers.other_server import OtherAnswer, OtherServer
 from trunkline.results.diagnostics import ProbeRow
 
-AT_ONCE = 8
+PARALLEL_QUERIES = 8
 """Questions that wait for the other server at the same time."""
 
 MAX_QUESTIONS = 40
 """Questions about one name on one line, if the answers are drawn by weight."""
 
-UNLIKELY = 0.001
-"""A server is missing in the answers if so many of them without it are less likely than this."""
+MISSING_PROBABILITY = 0.001
+"""A server counts as missing if the chance of not seeing it in so many answers is lower than this."""
 
 NOT_COMPARED = frozenset(["NS", "SOA", "DS", "DNSKEY", "RRSIG", "NSEC", "NSEC3", "NSEC3PARAM", "CDS", "CDNSKEY"])
 """Types that always differ between two providers."""
 
-DIFFERENT = 11
+EXIT_DIFFERENT = 11
 """The exit code if anything differs."""
 
 
@@ -87,7 +87,7 @@ def compare(
     watch: Annotated[
         bool, typer.Option("--watch", help="Repeat it until Ctrl-C, and print when differences begin and end.")
     ] = False,
-    every: Annotated[int, typer.Option("--every", min=1, help="With --watch: minutes between two rounds.")] = 10,
+    minutes: Annotated[int, typer.Option("--every", min=1, help="With --watch: minutes between two rounds.")] = 10,
 ) -> None:
     """Compare the answers of another name server with those of this node, for a client on each line.
 
@@ -97,11 +97,11 @@ def compare(
     """
     comparer = Comparer(session.client, OtherServer(server, rate), normalize_name(zone), lines or ())
     if watch:
-        _watch(comparer, every * 60)
-    found = comparer.compare()
-    session.print(asdict(found), _render(found, server))
-    if found.differences:
-        raise typer.Exit(DIFFERENT)
+        _watch(comparer, minutes * 60)
+    comparison = comparer.compare()
+    session.print(asdict(comparison), _render(comparison, server))
+    if comparison.differences:
+        raise typer.Exit(EXIT_DIFFERENT)
 
 
 class Comparer:
@@ -115,13 +115,14 @@ class Comparer:
 
     def compare(self) -> Comparison:
         """Asks all questions once, and those with answers that change more often."""
-        config = Config.of(one.document for one in read_data(self._client.documents(secrets=False).body, "the node"))
+        exported = self._client.documents(secrets=False).body
+        config = Config.of(parsed.document for parsed in read_data(exported, "the node"))
         if self._zone not in config.zones:
             raise NotFound(f"the node has no zone {self._zone}")
         questions = [*_questions(config, self._zone)]
         lines = self._lines or _used_lines(config, self._zone)
         clients = {row.line: row.asker for line in lines for row in self._probe(Question(self._zone, "SOA"), line)}
-        different: dict[tuple[Question, tuple[str, ...], tuple[str, ...], str], list[str]] = {}
+        lines_by_difference: dict[Difference, list[str]] = {}
         equal = 0
         by_client = False
         for question, theirs in self._answers(questions, clients):
@@ -131,16 +132,17 @@ class Comparer:
                 if self._is_equal(config, question, row, answer):
                     equal += 1
                 else:
-                    different.setdefault((question, answer.data, _data(row), row.because), []).append(row.line)
+                    difference = Difference(*question, (), "", answer.data, _data(row), row.because)
+                    lines_by_difference.setdefault(difference, []).append(row.line)
         differences = tuple(
-            Difference(*question, tuple(where), clients[where[0]], theirs, ours, because)
-            for (question, theirs, ours, because), where in different.items()
+            replace(difference, lines=tuple(codes), client=clients[codes[0]])
+            for difference, codes in lines_by_difference.items()
         )
         names = len({question.name for question in questions})
         return Comparison(names, len(clients), equal, by_client or len(clients) == 1, differences)
 
     def _probe(self, question: Question, line: str) -> Sequence[ProbeRow]:
-        """Nothing for a line without known clients."""
+        """The answer of this node for a line; empty for a line without known clients."""
         try:
             return self._client.probe(*question, [line])
         except NotFound:
@@ -152,12 +154,12 @@ class Comparer:
         self, questions: Iterable[Question], clients: Mapping[str, str]
     ) -> Iterator[tuple[Question, Mapping[str, Future[OtherAnswer]]]]:
         """The answers of the other server by line, some of them in advance."""
-        with ThreadPoolExecutor(AT_ONCE) as pool:
+        with ThreadPoolExecutor(PARALLEL_QUERIES) as pool:
             waiting = []
             for question in questions:
                 asked = {line: pool.submit(self.other.ask, *question, client) for line, client in clients.items()}
                 waiting.append((question, asked))
-                if len(waiting) > AT_ONCE:
+                if len(waiting) > PARALLEL_QUERIES:
                     yield waiting.pop(0)
             yield from waiting
 
@@ -172,7 +174,7 @@ class Comparer:
             return False
         for number in range(1, MAX_QUESTIONS + 1):
             missing = [share for data, share in shares.items() if data not in seen]
-            if seen - shares.keys() or any((1 - share) ** number < UNLIKELY for share in missing):
+            if seen - shares.keys() or any((1 - share) ** number < MISSING_PROBABILITY for share in missing):
                 return False
             if not missing:
                 return True
@@ -181,50 +183,50 @@ class Comparer:
 
     def _shares(self, config: Config, question: Question, row: ProbeRow) -> Mapping[str, float]:
         """Everything that this client can get, and how likely each answer contains it."""
-        found = self._client.explain(question.name, row.asker, question.type)
-        domain = config.access_domains.get(found.access_domain or "")
+        explanation = self._client.explain(question.name, row.asker, question.type)
+        domain = config.access_domains.get(explanation.access_domain or "")
         if not domain:
             return {}
         shares: dict[str, float] = {}
-        chosen = {one.name: one for one in found.pools if one.chosen}
-        for name, of_pool in _chances([ref for ref in domain.pools if ref.pool in chosen], domain.policy).items():
-            pool = config.pools[name]
-            servers = {one.name: one for one in chosen[name].addresses if one.chosen}
+        chosen_pools = {pool.name: pool for pool in explanation.pools if pool.chosen}
+        pool_weights = {ref.pool: ref.weight for ref in domain.pools if ref.pool in chosen_pools}
+        for pool_name, pool_chance in _chances(pool_weights, domain.policy).items():
+            pool = config.pools[pool_name]
+            servers = {address.name: address for address in chosen_pools[pool_name].addresses if address.chosen}
+            weights = {ref.address: ref.weight for ref in pool.addresses if ref.address in servers}
             policy = "weight" if pool.type == "domain" else pool.policy  # an answer has only one CNAME
-            for address, chance in _chances([ref for ref in pool.addresses if ref.address in servers], policy).items():
+            for address, chance in _chances(weights, policy).items():
                 endpoint = _plain(servers[address].endpoint or "")
-                shares[endpoint] = min(1.0, shares.get(endpoint, 0.0) + of_pool * chance)
+                shares[endpoint] = min(1.0, shares.get(endpoint, 0.0) + pool_chance * chance)
         return shares
 
 
-def _chances(shares: Sequence[PoolReference] | Sequence[AddressReference], policy: str) -> Mapping[str, float]:
+def _chances(weights: Mapping[str, int], policy: str) -> Mapping[str, float]:
     """How likely an answer contains each member, by its name."""
-    total = sum(one.weight for one in shares)
-    return {
-        one.pool if isinstance(one, PoolReference) else one.address: one.weight / total if policy == "weight" else 1.0
-        for one in shares
-    }
+    if policy != "weight":
+        return dict.fromkeys(weights, 1.0)
+    total = sum(weights.values())
+    return {name: weight / total for name, weight in weights.items()}
 
 
 def _questions(config: Config, zone: str) -> Iterator[Question]:
     """All names and types of a zone."""
     sets = config.zones[zone].contents.sets
-    names = {Question(to_text(name), type.name) for name, types in sets.items() for type in types}
-    domains = {Question(one.name, one.type) for one in config.access_domains.values() if _is_in(config, one.name, zone)}
-    yield from sorted(one for one in names | domains if one.type not in NOT_COMPARED)
+    questions = {Question(to_text(name), type.name) for name, types in sets.items() for type in types}
+    questions |= {Question(domain.name, domain.type) for domain in _access_domains(config, zone)}
+    yield from sorted(question for question in questions if question.type not in NOT_COMPARED)
 
 
 def _used_lines(config: Config, zone: str) -> Sequence[str]:
     """The lines that make a difference to names in the zone, `default` last."""
-    pools = [ref for one in config.access_domains.values() if _is_in(config, one.name, zone) for ref in one.pools]
-    shares = [share for ref in pools for share in (ref, *config.pools[ref.pool].addresses)]
+    pool_refs = [ref for domain in _access_domains(config, zone) for ref in domain.pools]
+    shares = [share for ref in pool_refs for share in (ref, *config.pools[ref.pool].addresses)]
     lines = dict.fromkeys(line for share in shares for line in share.lines if line != DEFAULT)
     return [*lines, DEFAULT]
 
 
-def _is_in(config: Config, name: str, zone: str) -> bool:
-    found = config.zone_of(name)
-    return found is not None and found.name == zone
+def _access_domains(config: Config, zone: str) -> list[AccessDomain]:
+    return [domain for domain in config.access_domains.values() if config.zone_of(domain.name) is config.zones[zone]]
 
 
 def _data(row: ProbeRow) -> tuple[str, ...]:
@@ -239,31 +241,34 @@ def _watch(comparer: Comparer, pause: float) -> None:
     """Prints what changes between two rounds, until Ctrl-C."""
     known: set[Difference] = set()
     while True:
-        found = comparer.compare()
+        comparison = comparer.compare()
         moment = f"{datetime.now().astimezone():%Y-%m-%d %H:%M:%S%z}"
-        now = {*found.differences}
-        for sign, some in (("+", now - known), ("-", known - now)):
-            for one in sorted(some, key=lambda each: (each.name, each.type, each.lines)):
-                print(moment, sign, _sentence(one, comparer.other.name), flush=True)
-        print(moment, " ", _summary(found), flush=True)
-        known = now
+        present = {*comparison.differences}
+        for sign, differences in (("+", present - known), ("-", known - present)):
+            for difference in sorted(
+                differences, key=lambda difference: (difference.name, difference.type, difference.lines)
+            ):
+                print(moment, sign, _sentence(difference, comparer.other.name), flush=True)
+        print(moment, " ", _summary(comparison), flush=True)
+        known = present
         time.sleep(pause)
 
 
-def _render(found: Comparison, server: str) -> Iterator[RenderableType]:
-    yield _summary(found)
-    if not found.by_client:
+def _render(comparison: Comparison, server: str) -> Iterator[RenderableType]:
+    yield _summary(comparison)
+    if not comparison.by_client:
         yield f"{server} ignores client subnets: its answers are those for this machine, on every line"
-    for one in found.differences:
-        yield f"  {_sentence(one, server)}"
+    for difference in comparison.differences:
+        yield f"  {_sentence(difference, server)}"
 
 
-def _summary(found: Comparison) -> str:
-    different = sum(len(one.lines) for one in found.differences)
-    return f"{count(found.names, 'name')} × {count(found.lines, 'line')}: {found.equal:,} equal, {different:,} differ"
+def _summary(comparison: Comparison) -> str:
+    different = sum(len(difference.lines) for difference in comparison.differences)
+    compared = f"{count(comparison.names, 'name')} × {count(comparison.lines, 'line')}"
+    return f"{compared}: {comparison.equal:,} equal, {different:,} differ"
 
 
-def _sentence(one: Difference, server: str) -> str:
-    lines = f"{', '.join(one.lines)} ({one.client})"
-    answers = f"{server} has {', '.join(one.theirs)}, this node {', '.join(one.ours)}"
-    return f"{one.name} {one.type} on {lines}: {answers}, because {one.because}"
+def _sentence(difference: Difference, server: str) -> str:
+    lines = f"{', '.join(difference.lines)} ({difference.client})"
+    answers = f"{server} has {', '.join(difference.theirs)}, this node {', '.join(difference.ours)}"
+    return f"{difference.name} {difference.type} on {lines}: {answers}, because {difference.because}"

@@ -1,4 +1,4 @@
-"""Collects what an export contains, and writes it as documents.
+"""Collects what an export contains, and writes it as a configuration.
 
 A name whose answers depend on the line, on weights or on health becomes an access domain. Everything else stays a
 record of its zone. What cannot be converted is listed as a decision, so that nothing is lost silently.
@@ -22,11 +22,14 @@ Body = dict[str, Any]
 
 DEFAULT = "default"
 MAX_WEIGHT = 100
-MAX_NAME = 128
-SHOWN_SERVERS = 2
-"""Servers in the name of a pool."""
+MAX_TTL = 86_400
 
-OWN_TYPE = {"IPv4": "A", "IPv6": "AAAA", "domain": "CNAME"}
+MAX_NAME_LENGTH = 122
+"""Names have at most 128 characters, which leaves room for a number such as ` (2)`."""
+
+SERVERS_IN_POOL_NAME = 2
+
+RECORD_TYPE_OF = {"IPv4": "A", "IPv6": "AAAA", "domain": "CNAME"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,16 +59,16 @@ class Group:
 
     @property
     def is_a_record_set(self) -> bool:
-        """Whether everybody gets all of these servers at all times, so that ordinary records are enough."""
+        """Whether every client gets all of these servers at all times, so that ordinary records are enough."""
         all_together = len(self.servers) == 1 or (self.policy == "round_robin" and self.type != "domain")
-        return all_together and self.lines == (DEFAULT,) and not any(one.monitors for one in self.servers)
+        return all_together and self.lines == (DEFAULT,) and not any(server.monitors for server in self.servers)
 
 
 class Decision(NamedTuple):
     """Something that the operator has to know or to decide about a name."""
 
     name: str
-    what: str
+    text: str
 
 
 class _RecordSet(NamedTuple):
@@ -85,79 +88,95 @@ class Conversion:
     monitor: str = ""
     decisions: list[Decision] = field(default_factory=list)
     documents: dict[str, dict[str, Body]] = field(default_factory=lambda: defaultdict(dict))
-    """Finished documents by section and key, except for zones."""
+    """Finished objects by section and key, except for zones."""
     _records: dict[tuple[str, str], _RecordSet] = field(default_factory=dict)
 
-    def decide(self, name: str, what: str) -> None:
+    def decide(self, name: str, text: str) -> None:
         """Notes a decision, once."""
-        if (one := Decision(name, what)) not in self.decisions:
-            self.decisions.append(one)
+        decision = Decision(name, text)
+        if decision not in self.decisions:
+            self.decisions.append(decision)
 
     def record(self, name: str, type: str, ttl: int | None, data: Iterable[str]) -> None:
         """Adds records to a name. The SOA record is left out: a zone gets its own."""
         if type == "SOA":
             return
-        known = self._records.setdefault((name, type), _RecordSet(ttl, []))
-        known.data.extend(one for one in data if one not in known.data)
+        record_set = self._records.setdefault((name, type), _RecordSet(ttl, []))
+        for value in data:
+            if value not in record_set.data:
+                record_set.data.append(value)
 
     def steer(self, name: str, type: str, ttl: int | None, groups: Sequence[Group], policy: str = "") -> None:
         """Adds a name whose answers depend on the client or on health. If they do not, it becomes a record."""
         if not groups:
             return
         if len(groups) == 1 and groups[0].is_a_record_set:
-            self.record(name, OWN_TYPE[groups[0].type], ttl, (_data(one) for one in groups[0].servers))
+            (group,) = groups
+            self.record(name, RECORD_TYPE_OF[group.type], ttl, map(_record_data, group.servers))
             return
-        by_line = any(one.lines != (DEFAULT,) for one in groups)
-        if by_line and not any(DEFAULT in one.lines for one in groups):
+        is_by_line = any(group.lines != (DEFAULT,) for group in groups)
+        if is_by_line and not any(DEFAULT in group.lines for group in groups):
             self.decide(name, "has no answer for other lines; after the import, they get the first pool")
-        self.add_access_domain(name, type, ttl, groups, policy or ("source_nearest" if by_line else "round_robin"))
+        default_policy = "source_nearest" if is_by_line else "round_robin"
+        self.add_access_domain(name, type, ttl, groups, policy or default_policy)
 
     def add_access_domain(self, name: str, type: str, ttl: int | None, groups: Sequence[Group], policy: str) -> None:
         """Adds an access domain with its pools and addresses."""
-        named = [(self._pool(group), group) for group in groups]
+        pools = [(self._pool(group), group) for group in groups]
+        weights: dict[str, int] = defaultdict(int)
+        for pool, group in pools:
+            weights[pool] += group.weight
+        references: list[Body]
         if policy == "source_nearest":
-            pools: list[Body] = [{"pool": pool, "lines": lines} for pool, lines in self._pools_by_line(named)]
+            references = [{"pool": pool, "lines": lines} for pool, lines in self._pools_by_line(pools)]
+        elif policy == "weight":
+            scaled = _scaled(list(weights.values()))
+            references = [{"pool": pool, "weight": weight} for pool, weight in zip(weights, scaled, strict=True)]
         else:
-            weights: dict[str, int] = defaultdict(int)
-            for pool, group in named:
-                weights[pool] += group.weight
-            shares = zip(weights, _scaled([*weights.values()]), strict=True)
-            pools = [{"pool": pool, **({"weight": weight} if policy == "weight" else {})} for pool, weight in shares]
-        body: Body = {"name": name, "type": type, "enabled": True, "policy": policy, "pools": pools}
+            references = [{"pool": pool} for pool in weights]
+        body: Body = {"name": name, "type": type, "enabled": True, "policy": policy, "pools": references}
         if ttl:
-            body["ttl"] = min(max(ttl, 1), 86_400)
+            body["ttl"] = min(max(ttl, 1), MAX_TTL)
         self.documents["access_domains"][f"{name}/{type}"] = body
 
-    def _pools_by_line(self, named: Sequence[tuple[str, Group]]) -> Iterator[tuple[str, list[str]]]:
+    def _pools_by_line(self, pools: Sequence[tuple[str, Group]]) -> Iterator[tuple[str, list[str]]]:
         """Each pool once, with all its lines, so that the pools of each line keep their order. If that is impossible,
-        one of the pools is copied."""
-        lines: dict[str, list[str]] = defaultdict(list)
-        before: dict[str, set[str]] = {pool: set() for pool, _ in named}
-        last: dict[str, str] = {}
-        for pool, group in named:
+        pools are copied."""
+        lines_of: dict[str, list[str]] = defaultdict(list)
+        predecessors: dict[str, set[str]] = {pool: set() for pool, _ in pools}
+        last_pool_on: dict[str, str] = {}
+        for pool, group in pools:
             for line in group.lines:
-                if line not in lines[pool]:
-                    lines[pool].append(line)
-                    before[pool] |= {last[line]} if line in last else set()
-                    last[line] = pool
+                if line in lines_of[pool]:
+                    continue
+                lines_of[pool].append(line)
+                if line in last_pool_on:
+                    predecessors[pool].add(last_pool_on[line])
+                last_pool_on[line] = pool
         try:
-            yield from ((pool, lines[pool]) for pool in TopologicalSorter(before).static_order())
+            yield from ((pool, lines_of[pool]) for pool in TopologicalSorter(predecessors).static_order())
         except CycleError:
-            for index, (pool, group) in enumerate(named):
-                is_copy = pool in [earlier for earlier, _ in named[:index]]
-                yield self._pool(group, f"the same as {pool}, in another order") if is_copy else pool, [*group.lines]
+            yield from self._pools_with_copies(pools)
+
+    def _pools_with_copies(self, pools: Sequence[tuple[str, Group]]) -> Iterator[tuple[str, list[str]]]:
+        """One pool for each group, in the given order."""
+        used: set[str] = set()
+        for pool, group in pools:
+            name = self._pool(group, f"the same as {pool}, in another order") if pool in used else pool
+            used.add(pool)
+            yield name, list(group.lines)
 
     def add_monitor(self, body: Body) -> str:
         """The name of a monitor with these fields, which are added if there is none yet."""
         return self._named("monitors", str(body["name"]), body)
 
     def sections(self) -> Mapping[str, list[Body]]:
-        """All documents by section, for `read_data`."""
+        """All objects by section, for `read_data`."""
         self._replace_aliases()
-        zones = [*self._zones()]
-        order = ("lines", "monitors", "addresses", "pools", "access_domains")
-        found = {"zones": zones, **{section: [*self.documents[section].values()] for section in order}}
-        return {section: bodies for section, bodies in found.items() if bodies}
+        sections = {"zones": list(self._zones())}
+        for section in ("lines", "monitors", "addresses", "pools", "access_domains"):
+            sections[section] = list(self.documents[section].values())
+        return {section: bodies for section, bodies in sections.items() if bodies}
 
     def _replace_aliases(self) -> None:
         """A CNAME record allows no other records beside it, but some providers accept them. An access domain answers
@@ -167,14 +186,16 @@ class Conversion:
             types[name].add(type)
         for domain in self.documents["access_domains"].values():
             types[domain["name"]].add(f"steered {domain['type']}")
-        for name in [name for name, found in types.items() if "CNAME" in found and len(found) > 1]:
+        for name, types_of_name in types.items():
+            if "CNAME" not in types_of_name or len(types_of_name) == 1:
+                continue
             ttl, data = self._records.pop((name, "CNAME"))
             if name in self.zones:
                 self.decide(name, f"is an alias for {data[0]} at the apex of its zone: add the addresses of that name")
                 continue
-            group = Group(tuple(Server(one.rstrip(".")) for one in data[:1]))
+            group = Group(tuple(Server(target.rstrip(".")) for target in data[:1]))
             for type in ("A", "AAAA"):
-                if not types[name] & {type, f"steered {type}", "steered CNAME"}:
+                if types_of_name.isdisjoint({type, f"steered {type}", "steered CNAME"}):
                     self.add_access_domain(name, type, ttl, [group], "sequence")
 
     def _zones(self) -> Iterator[Body]:
@@ -183,65 +204,83 @@ class Conversion:
             zone = self._zone_of(name)
             if name == zone and type == "NS" and self.nameservers:
                 continue
-            relative = name.removesuffix(zone).rstrip(".") or "@"
-            records[zone].append({"name": relative, "type": type, **({"ttl": ttl} if ttl else {}), "data": data})
+            record_set: Body = {"name": name.removesuffix(zone).rstrip(".") or "@", "type": type}
+            if ttl:
+                record_set["ttl"] = ttl
+            record_set["data"] = data
+            records[zone].append(record_set)
         for domain in self.documents["access_domains"].values():
-            self._zone_of(domain["name"])
-        for zone, found in records.items():
-            if not found:
+            self._zone_of(domain["name"])  # raises if it is in no zone
+        for zone, record_sets in records.items():
+            if not record_sets:
                 self.decide(zone, "has no records in the export: if the node has this zone, delete it under `zones`")
-            theirs: list[str] = next((one["data"] for one in found if one["name"] == "@" and one["type"] == "NS"), [])
-            if not self.nameservers:
-                present = theirs[0] if theirs else f"the placeholder ns1.{zone}"
-                self.decide(zone, f"its NS record is {present}: name your own name servers with --nameserver")
-            if not theirs:
-                names = [f"{one}." for one in self.nameservers or (f"ns1.{zone}",)]
-                found.insert(0, {"name": "@", "type": "NS", "data": names})
-            yield {"name": zone, "records": found}
+            yield {"name": zone, "records": self._with_name_servers(zone, record_sets)}
+
+    def _with_name_servers(self, zone: str, record_sets: list[Body]) -> list[Body]:
+        """The record sets of a zone, with NS records at its apex if it has none."""
+        apex_sets = (record_set for record_set in record_sets if record_set["name"] == "@")
+        exported: list[str] = next((record_set["data"] for record_set in apex_sets if record_set["type"] == "NS"), [])
+        if not self.nameservers:
+            present = exported[0] if exported else f"the placeholder ns1.{zone}"
+            self.decide(zone, f"its NS record is {present}: name your own name servers with --nameserver")
+        if exported:
+            return record_sets
+        servers = self.nameservers or (f"ns1.{zone}",)
+        return [{"name": "@", "type": "NS", "data": [f"{server}." for server in servers]}, *record_sets]
 
     def _zone_of(self, name: str) -> str:
         labels = name.split(".")
         for index in range(len(labels)):
-            if (zone := ".".join(labels[index:])) in self.zones:
+            zone = ".".join(labels[index:])
+            if zone in self.zones:
                 return zone
         reason = text(f"{name} is in none of its zones", "name the zone, such as --zone example.com")
         raise DocumentError([Problem("the export", "", reason)])
 
     def _pool(self, group: Group, remark: str = "") -> str:
-        weights = _scaled([one.weight for one in group.servers])
-        shares: list[Body] = [{"address": self._address(one)} for one in group.servers]
+        references: list[Body] = [{"address": self._address(server)} for server in group.servers]
         if group.policy == "weight":
-            shares = [{**share, "weight": weight} for share, weight in zip(shares, weights, strict=True)]
-        names = [one.endpoint for one in group.servers]
-        more = f" and {len(names) - SHOWN_SERVERS} more" if len(names) > SHOWN_SERVERS else ""
-        body: Body = {"type": group.type, "addresses": shares}
-        body |= {"policy": group.policy} if len(names) > 1 else {}
-        body |= {"remark": remark} if remark else {}
-        return self._named("pools", group.name or f"{', '.join(names[:SHOWN_SERVERS])}{more}", body)
+            weights = _scaled([server.weight for server in group.servers])
+            for reference, weight in zip(references, weights, strict=True):
+                reference["weight"] = weight
+        body: Body = {"type": group.type, "addresses": references}
+        if len(group.servers) > 1:
+            body["policy"] = group.policy
+        if remark:
+            body["remark"] = remark
+        return self._named("pools", group.name or _name_of_pool(group.servers), body)
 
     def _address(self, server: Server) -> str:
-        monitors = server.monitors or ((self.monitor,) if self.monitor else ())
         body: Body = {"endpoint": server.endpoint}
-        if monitors:
-            body["monitors"] = [*monitors]
+        if server.monitors:
+            body["monitors"] = list(server.monitors)
+        elif self.monitor:
+            body["monitors"] = [self.monitor]
         return self._named("addresses", server.endpoint, body)
 
     def _named(self, section: str, name: str, body: Body) -> str:
-        """The name of a document with these fields. Equal ones are one document, others get a number."""
-        known = self.documents[section]
-        wanted = usable_name(name)
+        """Adds an object, and returns its name. Equal objects are added once; different ones get a number."""
+        by_name = self.documents[section]
+        candidate = usable_name(name)
         number = 1
         while True:
-            full = {**body, "name": wanted}
-            if known.setdefault(wanted, {"name": wanted, **body}) == full:
-                return wanted
+            stored = by_name.setdefault(candidate, {"name": candidate, **body})
+            if stored == {**body, "name": candidate}:
+                return candidate
             number += 1
-            wanted = f"{usable_name(name)} ({number})"
+            candidate = f"{usable_name(name)} ({number})"
+
+
+def _name_of_pool(servers: Sequence[Server]) -> str:
+    name = ", ".join(server.endpoint for server in servers[:SERVERS_IN_POOL_NAME])
+    unnamed_count = len(servers) - SERVERS_IN_POOL_NAME
+    return f"{name} and {unnamed_count} more" if unnamed_count > 0 else name
 
 
 def usable_name(name: str) -> str:
-    """A name that documents can have: without slashes, at most 128 characters."""
-    return " ".join(name.replace("/", "-").split())[: MAX_NAME - 6] or "unnamed"
+    """A name that objects can have: without slashes, and not too long."""
+    words = name.replace("/", "-").split()
+    return " ".join(words)[:MAX_NAME_LENGTH] or "unnamed"
 
 
 def full_name(relative: str, zone: str) -> str:
@@ -250,18 +289,18 @@ def full_name(relative: str, zone: str) -> str:
 
 
 def with_endpoint(server: Server) -> Server:
-    """The same with its endpoint in normalized form; ValueError if no server can have it."""
+    """The server with its endpoint in normalized form; raises ValueError if no server can have that endpoint."""
     return replace(server, endpoint=normalize_endpoint(server.endpoint.rstrip(".")))
 
 
-def _data(server: Server) -> str:
+def _record_data(server: Server) -> str:
     return f"{server.endpoint}." if endpoint_type(server.endpoint) == "domain" else server.endpoint
 
 
 def _scaled(weights: Sequence[int]) -> list[int]:
-    """The same shares with numbers from 1 to 100, rounded if that is impossible."""
+    """The weights as numbers from 1 to 100 in the same proportion, rounded if that is impossible."""
     divisor = gcd(*weights) or 1
     highest = max(weights) // divisor
     if highest <= MAX_WEIGHT:
-        return [one // divisor for one in weights]
-    return [max(1, round(one / divisor * MAX_WEIGHT / highest)) for one in weights]
+        return [weight // divisor for weight in weights]
+    return [max(1, round(weight / divisor * MAX_WEIGHT / highest)) for weight in weights]

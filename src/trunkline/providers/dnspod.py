@@ -14,7 +14,7 @@ from trunkline.providers.export import ExportFile, Json, Provider, refused, requ
 
 FORWARDS = ("显性URL", "隐性URL")
 
-NAMES = {
+LINE_CODES = {
     "默认": DEFAULT,
     "境内": "internal",
     "国内": "internal",
@@ -28,7 +28,7 @@ NAMES = {
     "必应": "biying",
     "default": DEFAULT,
 }
-"""Names that differ from those of the same lines here. China Tietong belongs to China Mobile."""
+"""Line names of DNSPod that differ from those of trunkline. China Tietong belongs to China Mobile."""
 
 
 def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
@@ -36,54 +36,58 @@ def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
         raise refused(files[0], "the responses do not say which zone it is", "name it: --zone example.com")
     (zone,) = conversion.zones
     records: dict[str, Json] = {}
-    last = files[0]
+    file = files[0]
     total = 0
-    for last, one in responses(files):
-        if "RecordList" not in one:
-            raise refused(last, "not a response of DescribeRecordList", "see trunkline import --help")
-        records |= {str(record.get("RecordId") or record): record for record in one["RecordList"]}
-        total = max(total, (one.get("RecordCountInfo") or {}).get("TotalCount", 0))
-    require_all(last, "records", len(records), total, "export the others with --Offset, and give all files")
+    for file, response in responses(files):
+        if "RecordList" not in response:
+            raise refused(file, "not a response of DescribeRecordList", "see trunkline import --help")
+        records |= {str(record.get("RecordId") or record): record for record in response["RecordList"]}
+        total = max(total, (response.get("RecordCountInfo") or {}).get("TotalCount", 0))
+    require_all(file, "records", len(records), total, "export the others with --Offset, and give all files")
     add_line_records(_line_records(records.values(), zone, conversion), conversion)
 
 
 def _line_records(records: Iterable[Json], zone: str, conversion: Conversion) -> Iterator[LineRecord]:
-    for one in records:
-        name = full_name(str(one["Name"]), zone)
-        type = str(one["Type"])
-        data = str(one["Value"])
-        written = str(one.get("Line") or DEFAULT)
-        line = line_of(written)
-        if str(one.get("Status", "ENABLE")).upper() != "ENABLE":
+    for record in records:
+        name = full_name(str(record["Name"]), zone)
+        type = str(record["Type"])
+        data = str(record["Value"])
+        line_name = str(record.get("Line") or DEFAULT)
+        line = line_of(line_name)
+        if str(record.get("Status", "ENABLE")).upper() != "ENABLE":
             conversion.decide(name, f"{type} {data} is switched off at the provider: left out")
         elif type in FORWARDS:
             conversion.decide(name, f"is forwarded to {data}, which has no equivalent: a web server has to redirect")
         elif line not in published_codes():
             remedy = "define it by its networks, see docs/lines.md"
-            conversion.decide(name, f"{type} {data} is on the line {written}, which trunkline does not know: {remedy}")
-        else:
-            yield LineRecord(
-                name, type, absolute_data(type, data, one.get("MX")), line, one.get("TTL"), one.get("Weight")
+            conversion.decide(
+                name, f"{type} {data} is on the line {line_name}, which trunkline does not know: {remedy}"
             )
+        else:
+            data = absolute_data(type, data, record.get("MX"))
+            yield LineRecord(name, type, data, line, record.get("TTL"), record.get("Weight"))
 
 
 def line_of(name: str) -> str:
     """The code for a line's Chinese name. Provinces come before or after the carrier: 广东电信, 电信广东, 电信_广东."""
     plain = re.sub(r"[\s_\-省市]", "", name)
-    return NAMES.get(name) or NAMES.get(plain) or _turned().get(plain) or code_of_line(plain)
+    return LINE_CODES.get(name) or LINE_CODES.get(plain) or _regional_lines().get(plain) or code_of_line(plain)
 
 
 @cache
-def _turned() -> dict[str, str]:
-    """Lines of carriers in provinces and areas, with the place first."""
-    found: dict[str, str] = {}
+def _regional_lines() -> dict[str, str]:
+    """The codes of the lines of carriers in provinces and areas, by their short Chinese names in both orders."""
+    codes: dict[str, str] = {}
     for line in catalogue().values():
-        carrier = catalogue().get(line.code.split("_")[1]) if line.code.startswith("cn_") else None
+        if not line.code.startswith("cn_"):
+            continue
+        carrier = catalogue().get(line.code.split("_")[1])
         if carrier and line.zh.startswith(carrier.zh):
-            short = carrier.zh.removeprefix("中国")
-            place = line.zh.removeprefix(carrier.zh)
-            found |= {f"{place}{short}": line.code, f"{short}{place}": line.code}
-    return found
+            carrier_name = carrier.zh.removeprefix("中国")
+            region_name = line.zh.removeprefix(carrier.zh)
+            codes[f"{region_name}{carrier_name}"] = line.code
+            codes[f"{carrier_name}{region_name}"] = line.code
+    return codes
 
 
 PROVIDER = Provider(

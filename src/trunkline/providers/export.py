@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
@@ -12,6 +13,9 @@ from trunkline.providers.conversion import Conversion
 from trunkline.reasons.reason import text
 
 Json = Mapping[str, Any]
+
+_SEPARATOR = re.compile(r"[ \r\n\t,]*")
+"""What can stand between two JSON values in a file."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,36 +43,38 @@ class Provider:
 def responses(files: Sequence[ExportFile]) -> Iterator[tuple[ExportFile, Json]]:
     """The JSON objects in the files. One file may have several, such as all pages of a list one after the other."""
     for file in files:
-        found = [*_objects(file)]
-        if not found:
+        objects = [*_objects(file)]
+        if not objects:
             raise refused(file, "it is empty")
-        for one in found:
-            yield file, one.get("Response", one)
+        for response in objects:
+            yield file, response.get("Response", response)
 
 
 def _objects(file: ExportFile) -> Iterator[Json]:
     decoder = json.JSONDecoder()
-    at = 0
+    position = 0
     content = file.text.strip()
-    while at < len(content):
+    while position < len(content):
         try:
-            found, at = decoder.raw_decode(content, at)
+            value, position = decoder.raw_decode(content, position)
         except json.JSONDecodeError as error:
-            place = f"{file.name}:{error.lineno}"
-            raise DocumentError([Problem(place, "", text(f"not JSON: {error.msg}", "export it again"))]) from None
-        for one in found if isinstance(found, list) else [found]:
-            if not isinstance(one, dict):
+            source = f"{file.name}:{error.lineno}"
+            raise DocumentError([Problem(source, "", text(f"not JSON: {error.msg}", "export it again"))]) from None
+        elements = value if isinstance(value, list) else [value]
+        for element in elements:
+            if not isinstance(element, dict):
                 raise refused(file, "it has a value instead of an object")
-            yield one
-        at += len(content[at:]) - len(content[at:].lstrip(" \r\n\t,"))
+            yield element
+        if separator := _SEPARATOR.match(content, position):
+            position = separator.end()
 
 
-def refused(file: ExportFile, why: str, remedy: str = "") -> DocumentError:
+def refused(file: ExportFile, cause: str, remedy: str = "") -> DocumentError:
     """The error for a file that cannot be used."""
-    return DocumentError([Problem(file.name, "", text(why, remedy))])
+    return DocumentError([Problem(file.name, "", text(cause, remedy))])
 
 
-def require_all(file: ExportFile, what: str, found: int, total: object, remedy: str) -> None:
+def require_all(file: ExportFile, plural_noun: str, count: int, total: object, remedy: str) -> None:
     """Refuses exports that lack a page: the names on it would vanish at the move."""
-    if isinstance(total, int) and found < total:
-        raise refused(file, f"{total - found:,} of {total:,} {what} are missing", remedy)
+    if isinstance(total, int) and count < total:
+        raise refused(file, f"{total - count:,} of {total:,} {plural_noun} are missing", remedy)

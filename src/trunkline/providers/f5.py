@@ -14,16 +14,19 @@ from trunkline.providers.conversion import DEFAULT, Body, Conversion, Group, Ser
 from trunkline.providers.export import ExportFile, Provider, refused
 from trunkline.providers.route53 import CONTINENTS
 
-TTL = 30
-"""Seconds; the default of pools."""
+DEFAULT_TTL = 30
+"""Seconds; the default TTL of pools."""
 
 CARRIERS = {"chinatelecom": "telecom", "chinaunicom": "unicom", "chinamobile": "mobile", "cernet": "edu"}
 
-BY_ORDER = ("global-availability",)
-"""Modes that use the first available member."""
-
-ORDINARY = ("round-robin", "ratio", "topology", *BY_ORDER)
+CONVERTIBLE_MODES = ("round-robin", "ratio", "topology", "global-availability")
 """Modes with an equivalent. Others depend on measurements of BIG-IP."""
+
+POLICIES = {"round-robin": "weight", "ratio": "weight", "topology": "source_nearest"}
+"""The policy for the pools of a wide IP, by its mode. With other modes they are used in order."""
+
+MONITOR_RULE_WORDS = ("and", "none", "min", "of", "default")
+"""Words in the setting `monitor` that are not the names of monitors."""
 
 MONITORS = {"http": "http", "https": "https", "tcp": "tcp", "tcp-half-open": "tcp", "gateway-icmp": "ping"}
 
@@ -46,105 +49,110 @@ class _Config:
 
     def add_wide_ip(self, type: str, name: str, block: Block) -> None:
         """Adds the names of a wide IP."""
-        full = normalize_name(_short(name))
-        for setting, what in (("rules", "iRules"), ("persistence", "persistence")):
+        domain = normalize_name(_short(name))
+        for setting, feature in (("rules", "iRules"), ("persistence", "persistence")):
             if block.get(setting) and block[setting] not in ("disabled", "none"):
-                self.conversion.decide(full, f"uses {what}, which have no equivalent")
+                self.conversion.decide(domain, f"uses {feature}, which have no equivalent")
         mode = str(block.get("pool-lb-mode", "round-robin"))
-        if mode not in ORDINARY:
+        if mode not in CONVERTIBLE_MODES:
             self.conversion.decide(
-                full, f"chooses pools by {mode}, which depends on measurements: trunkline uses them in order"
+                domain, f"chooses pools by {mode}, which depends on measurements: trunkline uses them in order"
             )
-        members = sorted((block.get("pools") or {}).items(), key=lambda one: int(_setting(one[1], "order", 0)))
-        pools = [(pool, _setting(given, "ratio", 1)) for pool, given in members]
-        groups = [group for pool, weight in pools for group in self._groups(type, full, pool, int(weight), mode)]
-        policy = {"round-robin": "weight", "ratio": "weight", "topology": "source_nearest"}.get(mode, "sequence")
-        ttls = [int(self._pool(type, pool).get("ttl", TTL)) for pool, _ in pools]
-        for one in (full, *(normalize_name(_short(alias)) for alias in block.get("aliases") or {})):
+        pools = _in_order(block.get("pools"), "order")
+        groups: list[Group] = []
+        for pool, settings in pools:
+            groups += self._groups(type, domain, pool, int(_setting(settings, "ratio", 1)), mode)
+        ttls = [int(self._pool(type, pool).get("ttl", DEFAULT_TTL)) for pool, _ in pools]
+        aliases = [normalize_name(_short(alias)) for alias in block.get("aliases") or {}]
+        for served_name in (domain, *aliases):
             if "disabled" in block:
-                self.conversion.decide(one, "is disabled in the export: left out")
+                self.conversion.decide(served_name, "is disabled in the export: left out")
             elif groups:
-                self.conversion.add_access_domain(one, type.upper(), min(ttls), groups, policy)
+                policy = POLICIES.get(mode, "sequence")
+                self.conversion.add_access_domain(served_name, type.upper(), min(ttls), groups, policy)
             else:
-                self.conversion.decide(one, "has no pool with a member: left out")
+                self.conversion.decide(served_name, "has no pool with a member: left out")
 
     def _pool(self, type: str, name: str) -> Block:
         return self.objects.get(f"pool {type}", {}).get(name, {})
 
-    def _groups(self, type: str, full: str, name: str, weight: int, mode: str) -> Iterator[Group]:
+    def _groups(self, type: str, domain: str, name: str, weight: int, mode: str) -> Iterator[Group]:
         pool = self._pool(type, name)
-        chosen = str(pool.get("load-balancing-mode", "round-robin"))
-        if chosen not in ORDINARY or chosen == "topology":
-            self.conversion.decide(full, f"{_short(name)} chooses by {chosen}: trunkline uses its members in order")
-        members = sorted((pool.get("members") or {}).items(), key=lambda one: int(_setting(one[1], "member-order", 0)))
+        member_mode = str(pool.get("load-balancing-mode", "round-robin"))
+        if member_mode not in CONVERTIBLE_MODES or member_mode == "topology":
+            self.conversion.decide(
+                domain, f"{_short(name)} chooses by {member_mode}: trunkline uses its members in order"
+            )
+        members = _in_order(pool.get("members"), "member-order")
         servers = []
-        for member, given in members:
-            if "disabled" in (given or {}) or "disabled" in pool:
-                self.conversion.decide(full, f"{_short(member)} is disabled in the export: left out")
-            elif endpoint := self._endpoint(full, type, member):
-                ratio = int(_setting(given, "ratio", 1)) if chosen == "ratio" else 1
-                servers.append(with_endpoint(Server(endpoint, ratio, self._monitors(full, pool, member))))
+        for member, settings in members:
+            if "disabled" in (settings or {}) or "disabled" in pool:
+                self.conversion.decide(domain, f"{_short(member)} is disabled in the export: left out")
+            elif endpoint := self._endpoint(domain, type, member):
+                ratio = int(_setting(settings, "ratio", 1)) if member_mode == "ratio" else 1
+                servers.append(with_endpoint(Server(endpoint, ratio, self._monitors(domain, pool, member))))
         if servers:
-            lines = self._lines(full, name) if mode == "topology" else (DEFAULT,)
-            policy = "weight" if chosen in ("round-robin", "ratio") and len(servers) > 1 else "sequence"
+            lines = self._lines(domain, name) if mode == "topology" else (DEFAULT,)
+            policy = "weight" if member_mode in ("round-robin", "ratio") and len(servers) > 1 else "sequence"
             yield Group(tuple(servers), lines, policy, max(weight, 1), _short(name))
 
-    def _endpoint(self, full: str, type: str, member: str) -> str:
+    def _endpoint(self, domain: str, type: str, member: str) -> str:
         """The address of a virtual server; members of CNAME pools are names."""
         if type == "cname":
             return _short(member)
-        server, _, virtual = member.partition(":")
-        found = self._virtual_server(server, virtual).get("destination", "")
-        if not (match := _DESTINATION.fullmatch(_short(str(found)))):
-            self.conversion.decide(full, f"the address of {_short(member)} is not in the export: left out")
+        destination = self._destination(member)
+        if destination is None:
+            self.conversion.decide(domain, f"the address of {_short(member)} is not in the export: left out")
             return ""
-        return str(match["v4"] or match["v6"])
+        return str(destination["v4"] or destination["v6"])
 
-    def _virtual_server(self, server: str, virtual: str) -> Block:
-        known = self.objects.get("server", {}).get(server, {}).get("virtual-servers") or {}
-        return known.get(virtual) or known.get(_short(virtual)) or {}
+    def _destination(self, member: str) -> re.Match[str] | None:
+        """The address and port of a member, which is written as `server:virtual-server`."""
+        server, _, name = member.partition(":")
+        virtual_servers = self.objects.get("server", {}).get(server, {}).get("virtual-servers") or {}
+        virtual_server = virtual_servers.get(name) or virtual_servers.get(_short(name)) or {}
+        return _DESTINATION.fullmatch(_short(str(virtual_server.get("destination", ""))))
 
-    def _monitors(self, full: str, pool: Block, member: str) -> tuple[str, ...]:
-        names = [
-            one for one in str(pool.get("monitor", "")).split() if one not in ("and", "none", "min", "of", "default")
-        ]
-        server, _, virtual = member.partition(":")
-        destination = _DESTINATION.fullmatch(_short(str(self._virtual_server(server, virtual).get("destination", ""))))
+    def _monitors(self, domain: str, pool: Block, member: str) -> tuple[str, ...]:
+        words = str(pool.get("monitor", "")).split()
+        names = [word for word in words if word not in MONITOR_RULE_WORDS and not word.isdecimal()]
+        destination = self._destination(member)
         port = (destination["port"] or destination["port6"]) if destination else ""
-        return tuple(self._monitor(full, one, port) for one in names if not one.isdecimal())
+        return tuple(self._monitor(domain, name, port) for name in names)
 
-    def _monitor(self, full: str, name: str, port: str) -> str:
-        found = next(
-            ((kind, one[name]) for kind, one in self.objects.items() if kind.startswith("monitor ") and name in one),
-            (f"monitor {_short(name).replace('_', '-')}", {}),
-        )
-        kind = found[0].removeprefix("monitor ")
-        given = found[1]
+    def _find_monitor(self, name: str) -> tuple[str, Block]:
+        """The type and the settings of a monitor. Built-in ones are not in the export, and are named for their type."""
+        for kind, blocks in self.objects.items():
+            if kind.startswith("monitor ") and name in blocks:
+                return kind.removeprefix("monitor "), blocks[name]
+        return _short(name).replace("_", "-"), {}
+
+    def _monitor(self, domain: str, name: str, port: str) -> str:
+        kind, settings = self._find_monitor(name)
         if kind not in MONITORS:
             self.conversion.decide(
-                full, f"the monitor {_short(name)} ({kind}) has no equivalent: replaced with a TCP check"
+                domain, f"the monitor {_short(name)} ({kind}) has no equivalent: replaced with a TCP check"
             )
         protocol = MONITORS.get(kind, "tcp")
-        body: Body = {"name": _short(name), "protocol": protocol}
-        interval = int(given.get("interval", 30))
-        body |= {"interval": interval, "evaluation_count": max(1, int(given.get("timeout", 120)) // interval)}
+        interval = int(settings.get("interval", 30))
+        timeout = int(settings.get("timeout", 120))
+        body: Body = {"name": _short(name), "protocol": protocol, "interval": interval}
+        body["evaluation_count"] = max(1, timeout // interval)
         if protocol != "ping" and port.isdecimal() and int(port):
             body |= {"name": f"{body['name']} {port}", "port": int(port)}
         if protocol in ("http", "https"):
-            sent = str(given.get("send", ""))
-            body |= {"path": path[1]} if (path := _PATH.match(sent)) else {}
-            body |= {"host": host[1]} if (host := _HOST.search(sent)) else {}
-            body |= {"body_text": given["recv"]} if given.get("recv") not in (None, "none", "") else {}
+            body |= _http_fields(settings)
         return self.conversion.add_monitor(body)
 
-    def _lines(self, full: str, pool: str) -> tuple[str, ...]:
+    def _lines(self, domain: str, pool: str) -> tuple[str, ...]:
         """The lines of the topology records that lead to this pool."""
-        lines = [
-            line for clients, server in self.topology if server == f"pool {pool}" for line in self._line(full, clients)
-        ]
+        lines: list[str] = []
+        for clients, target in self.topology:
+            if target == f"pool {pool}":
+                lines += self._line(domain, clients)
         return tuple(dict.fromkeys(lines)) or (DEFAULT,)
 
-    def _line(self, full: str, clients: str) -> Iterator[str]:
+    def _line(self, domain: str, clients: str) -> Iterator[str]:
         kind, _, value = clients.partition(" ")
         value = value.strip('"')
         if kind == "country":
@@ -161,9 +169,9 @@ class _Config:
             yield code
         elif kind == "region":
             for member in self.objects.get("region", {}).get(value, {}).get("region-members") or {}:
-                yield from self._line(full, member)
+                yield from self._line(domain, member)
         else:
-            self.conversion.decide(full, f"has an answer for {clients}, which is not a line in trunkline: left out")
+            self.conversion.decide(domain, f"has an answer for {clients}, which is not a line in trunkline: left out")
 
 
 def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
@@ -181,7 +189,8 @@ def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
         raise refused(files[-1], "it has no wide IPs", "see trunkline import --help")
     for kind in wide_ips:
         for name, block in config.objects[kind].items():
-            if (type := kind.removeprefix("wideip").strip() or "a") in ("a", "aaaa", "cname"):
+            type = kind.removeprefix("wideip").strip() or "a"
+            if type in ("a", "aaaa", "cname"):
                 config.add_wide_ip(type, name, block)
             else:
                 conversion.decide(normalize_name(_short(name)), f"is a wide IP for {type.upper()} records: left out")
@@ -195,25 +204,45 @@ def _blocks(file: ExportFile) -> Block:
 
 
 def _block(words: Iterator[str], file: ExportFile, *, inside: bool = False) -> Block:
-    found: Block = {}
+    block: Block = {}
     line: list[str] = []
     for word in words:
         if word == "{":
-            found[" ".join(line)] = _block(words, file, inside=True)
+            block[" ".join(line)] = _block(words, file, inside=True)
             line = []
         elif word in ("}", "\n"):
             if line:
-                found[line[0]] = " ".join(line[1:])
+                block[line[0]] = " ".join(line[1:])
             line = []
             if word == "}":
                 if not inside:
                     raise refused(file, "a closing brace without an opening one", "export it again")
-                return found
+                return block
         else:
             line.append(word[1:-1].replace('\\"', '"') if word.startswith('"') else word)
     if inside:
         raise refused(file, "it ends within a block", "export it again")
-    return found
+    return block
+
+
+def _in_order(members: Block | None, order_setting: str) -> list[tuple[str, Any]]:
+    """The names and settings of the pools of a wide IP, or of the members of a pool."""
+    if not members:
+        return []
+    names = sorted(members, key=lambda name: int(_setting(members[name], order_setting, 0)))
+    return [(name, members[name]) for name in names]
+
+
+def _http_fields(monitor: Block) -> Body:
+    request = str(monitor.get("send", ""))
+    body: Body = {}
+    if path := _PATH.match(request):
+        body["path"] = path[1]
+    if host := _HOST.search(request):
+        body["host"] = host[1]
+    if monitor.get("recv") not in (None, "none", ""):
+        body["body_text"] = monitor["recv"]
+    return body
 
 
 def _setting(block: Any, name: str, default: int) -> Any:

@@ -23,10 +23,10 @@ from trunkline.providers.conversion import (
 from trunkline.providers.export import ExportFile, Json, Provider, refused
 from trunkline.providers.route53 import CONTINENTS
 
-TTL = 3600
+DEFAULT_TTL = 3600
 """Seconds; the default of octoDNS."""
 
-DATA = {
+DATA_FORMATS = {
     "CAA": '{flags} {tag} "{value}"',
     "DS": "{key_tag} {algorithm} {digest_type} {digest}",
     "HTTPS": "{svcpriority} {targetname} {svcparams}",
@@ -46,20 +46,21 @@ def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
         if len(conversion.zones) == len(files) == 1:
             (zone,) = conversion.zones
         try:
-            found = yaml.load(file.text, Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader)) or {}
+            names = yaml.load(file.text, Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader)) or {}
         except yaml.YAMLError as error:
             raise refused(file, f"not YAML: {' '.join(str(error).split())}") from None
-        if not isinstance(found, dict) or "." not in zone:
-            raise refused(file, "not an octoDNS zone", "files are named after their zone, such as example.com.yaml")
+        if not isinstance(names, dict) or "." not in zone:
+            remedy = "files are named after their zone, such as example.com.yaml"
+            raise refused(file, "not an octoDNS zone", remedy)
         conversion.zones.add(zone)
-        for relative, records in found.items():
+        for relative, records in names.items():
             for record in records if isinstance(records, list) else [records]:
                 _add(full_name(str(relative), zone), record, conversion)
 
 
 def _add(name: str, record: Json, conversion: Conversion) -> None:
     type = str(record["type"])
-    ttl = int(record.get("ttl", TTL))
+    ttl = int(record.get("ttl", DEFAULT_TTL))
     if (record.get("octodns") or {}).get("ignored"):
         conversion.decide(name, f"its {type} record is ignored by octoDNS: left out")
     elif "dynamic" in record and type in ("A", "AAAA", "CNAME"):
@@ -70,7 +71,7 @@ def _add(name: str, record: Json, conversion: Conversion) -> None:
         conversion.decide(name, "is forwarded to another URL, which has no equivalent: a web server has to redirect")
     else:
         values = record.get("values", record.get("value"))
-        conversion.record(name, type, ttl, [_data(type, one) for one in _list(values)])
+        conversion.record(name, type, ttl, [_data(type, value) for value in _as_list(values)])
 
 
 def _data(type: str, value: Any) -> str:
@@ -79,13 +80,13 @@ def _data(type: str, value: Any) -> str:
         return str(value).replace("\\;", ";")
     if type in ("HTTPS", "SVCB"):
         parameters = value.get("svcparams") or {}
-        written = " ".join(f'{key}="{",".join(map(str, _list(one)))}"' for key, one in parameters.items())
-        value = {**value, "svcparams": written}
-    return DATA[type].format_map(value).strip()
+        texts = {key: ",".join(map(str, _as_list(values))) for key, values in parameters.items()}
+        value = {**value, "svcparams": " ".join(f'{key}="{text}"' for key, text in texts.items())}
+    return DATA_FORMATS[type].format_map(value).strip()
 
 
 def _groups(name: str, record: Json, conversion: Conversion) -> Iterator[Group]:
-    """The pools in the order of the rules. After each one come those that octoDNS uses while it is down."""
+    """The pools in the order of the rules, each followed by the pools that octoDNS uses while it is down."""
     pools = record["dynamic"]["pools"]
     monitors = _monitors(name, record, conversion)
     chains: dict[str, list[str]] = {}
@@ -96,30 +97,28 @@ def _groups(name: str, record: Json, conversion: Conversion) -> Iterator[Group]:
             while next_pool and next_pool not in chain:
                 chain.append(next_pool)
                 next_pool = pools[next_pool].get("fallback")
-    for lines, chain in _shared(chains):
-        for pool in chain:
+    for pool_names, lines in _lines_by_chain(chains).items():
+        for pool in pool_names:
             if servers := tuple(_servers(name, pools[pool], monitors, conversion)):
                 policy = "weight" if len(servers) > 1 else "round_robin"
-                yield Group(servers, lines, policy)
+                yield Group(servers, tuple(lines), policy)
 
 
-def _shared(chains: Mapping[str, list[str]]) -> Iterator[tuple[tuple[str, ...], list[str]]]:
-    """The lines of each chain. Equal chains are one."""
-    by_chain: dict[tuple[str, ...], list[str]] = {}
+def _lines_by_chain(chains: Mapping[str, list[str]]) -> dict[tuple[str, ...], list[str]]:
+    lines: dict[tuple[str, ...], list[str]] = {}
     for line, chain in chains.items():
-        by_chain.setdefault(tuple(chain), []).append(line)
-    for found, lines in by_chain.items():
-        yield tuple(lines), [*found]
+        lines.setdefault(tuple(chain), []).append(line)
+    return lines
 
 
 def _servers(name: str, pool: Json, monitors: tuple[str, ...], conversion: Conversion) -> Iterator[Server]:
-    for one in pool["values"]:
-        status = one.get("status", "obey")
+    for value in pool["values"]:
+        status = value.get("status", "obey")
         if status == "down":
-            conversion.decide(name, f"{one['value']} is set to down in octoDNS: left out")
+            conversion.decide(name, f"{value['value']} is set to down in octoDNS: left out")
             continue
         checked = () if status == "up" else monitors
-        yield with_endpoint(Server(str(one["value"]), int(one.get("weight", 1)), checked))
+        yield with_endpoint(Server(str(value["value"]), int(value.get("weight", 1)), checked))
 
 
 def _lines(name: str, rule: Json, conversion: Conversion) -> Iterator[str]:
@@ -141,20 +140,22 @@ def _lines(name: str, rule: Json, conversion: Conversion) -> Iterator[str]:
 
 def _monitors(name: str, record: Json, conversion: Conversion) -> tuple[str, ...]:
     """The health check of a record, with the defaults of octoDNS."""
-    given = (record.get("octodns") or {}).get("healthcheck") or {}
-    protocol = str(given.get("protocol", "HTTPS")).lower()
+    check = (record.get("octodns") or {}).get("healthcheck") or {}
+    protocol = str(check.get("protocol", "HTTPS")).lower()
     if protocol == "icmp":
         return (conversion.add_monitor({"name": "ping", "protocol": "ping"}),)
-    port = int(given.get("port", 443))
+    port = int(check.get("port", 443))
     body: Body = {"name": f"{protocol} {port}", "protocol": protocol, "port": port}
     if protocol != "tcp":
-        host = given.get("host") or name
-        body |= {"name": f"{protocol} {host}", "host": host, "path": given.get("path", "/_dns")}
+        host = check.get("host") or name
+        body |= {"name": f"{protocol} {host}", "host": host, "path": check.get("path", "/_dns")}
     return (conversion.add_monitor(body),)
 
 
-def _list(value: Any) -> Sequence[Any]:
-    return value if isinstance(value, list) else () if value is None else (value,)
+def _as_list(value: Any) -> Sequence[Any]:
+    if value is None:
+        return ()
+    return value if isinstance(value, list) else (value,)
 
 
 PROVIDER = Provider("octodns", "octoDNS", "use the files of its zones as they are, such as example.com.yaml", _read)

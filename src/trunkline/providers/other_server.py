@@ -1,4 +1,4 @@
-"""Another name server, which is asked with a client subnet for each line."""
+"""Another name server, which is queried with a client subnet for each line."""
 
 from __future__ import annotations
 
@@ -15,8 +15,8 @@ import typer
 from trunkline.control.diagnostics.explain import client_query, read_response
 from trunkline.documents.ip_text import without_brackets
 
-TIMEOUT = 3.0
-"""Seconds until a question is asked again."""
+QUERY_TIMEOUT = 3.0
+"""Seconds until a query is repeated."""
 
 ATTEMPTS = 3
 
@@ -31,14 +31,14 @@ class OtherAnswer:
 
 
 class OtherServer:
-    """Asks at most `rate` questions a second, from any number of threads. `given` is a name or address, with an
+    """Sends at most `rate` queries a second, from any number of threads. `server` is a name or address, with an
     optional port."""
 
-    def __init__(self, given: str, rate: int) -> None:
-        self.name = given
-        self._address, self._port = _find(given)
+    def __init__(self, server: str, rate: int) -> None:
+        self.name = server
+        self._address, self._port = _resolve(server)
         self._interval = 1 / rate
-        self._next = 0.0
+        self._next_turn = 0.0
         self._lock = threading.Lock()
 
     def ask(self, name: str, type: str, client: str) -> OtherAnswer:
@@ -47,33 +47,35 @@ class OtherServer:
             self._wait()
             try:
                 query = client_query(name, type, client)
-                response, _ = dns.query.udp_with_fallback(query, self._address, TIMEOUT, self._port)
+                response, _ = dns.query.udp_with_fallback(query, self._address, QUERY_TIMEOUT, self._port)
             except (dns.exception.DNSException, OSError):
                 continue
-            found = read_response(name, response)
-            return OtherAnswer(
-                tuple(one.removeprefix("CNAME ").rstrip(".") for one in found.answer) or (found.rcode,),
-                found.scope is not None,
-            )
+            parsed = read_response(name, response)
+            data = tuple(record.removeprefix("CNAME ").rstrip(".") for record in parsed.answer)
+            return OtherAnswer(data or (parsed.rcode,), by_client=parsed.scope is not None)
         return OtherAnswer(("no answer",))
 
     def _wait(self) -> None:
-        """Until it is the turn of the next question."""
+        """Waits until the rate permits the next query."""
         with self._lock:
             now = time.monotonic()
-            self._next = max(now, self._next + self._interval)
-            delay = self._next - now
+            self._next_turn = max(now, self._next_turn + self._interval)
+            delay = self._next_turn - now
         time.sleep(delay)
 
 
-def _find(given: str) -> tuple[str, int]:
+def _resolve(server: str) -> tuple[str, int]:
     """The address and port of a server; a usage error if its name cannot be found."""
-    host, colon, port = given.rpartition(":")
-    if not (colon and port.isdecimal()) or (":" in host and not host.startswith("[")):
-        host = given
+    host, colon, port = server.rpartition(":")
+    is_bare_ipv6 = ":" in host and not host.startswith("[")
+    if not colon or not port.isdecimal() or is_bare_ipv6:
+        host = server
         port = "53"
     try:
-        found = socket.getaddrinfo(without_brackets(host), int(port), type=socket.SOCK_DGRAM)
+        results = socket.getaddrinfo(without_brackets(host), int(port), type=socket.SOCK_DGRAM)
     except OSError as error:
-        raise typer.BadParameter(f"{given!r} cannot be found: {error.strerror or error}", param_hint="--with") from None
-    return str(found[0][4][0]), int(port)
+        raise typer.BadParameter(
+            f"{server!r} cannot be found: {error.strerror or error}", param_hint="--with"
+        ) from None
+    *_, socket_address = results[0]
+    return str(socket_address[0]), int(port)

@@ -6,6 +6,7 @@ import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
+from typing import NamedTuple
 
 from trunkline.documents.dns_name import normalize_name
 from trunkline.lines.catalogue import country_line
@@ -55,6 +56,13 @@ _OCTAL = re.compile(r"\\([0-3][0-7]{2})")
 Key = tuple[str, str]
 
 
+class _Answer(NamedTuple):
+    """A record set of the export, and its servers."""
+
+    record_set: Json
+    group: Group
+
+
 @dataclass(slots=True)
 class _Zone:
     """Record sets by name and type, monitors by the id of the health check, and lines by the name of a location."""
@@ -77,67 +85,74 @@ class _Zone:
             self.conversion.record(name, type, first.get("TTL"), _values(first))
         else:
             groups, policy = self.groups(key, MAX_ALIASES)
-            ttl = min((one["TTL"] for one in self.sets[key] if one.get("TTL")), default=ALIAS_TTL)
+            ttl = min((record_set["TTL"] for record_set in self.sets[key] if record_set.get("TTL")), default=ALIAS_TTL)
             if len(groups) == 1 and groups[0].type == "domain" and name in self.conversion.zones:
                 target = groups[0].servers[0].endpoint
                 self.conversion.decide(name, f"is an alias for {target}: add the {type} records of that name")
             else:
                 self.conversion.steer(name, type, ttl, groups, policy)
 
-    def groups(self, key: Key, most: int) -> tuple[list[Group], str]:
+    def groups(self, key: Key, aliases_left: int) -> tuple[list[Group], str]:
         """The groups of a name and type, and the policy that chooses among them; aliases are followed."""
         name, type = key
-        sets = [one for one in self.sets[key] if one.get("Weight") != 0]
-        if len(sets) < len(self.sets[key]):
+        record_sets = [record_set for record_set in self.sets[key] if record_set.get("Weight") != 0]
+        if len(record_sets) < len(self.sets[key]):
             self.conversion.decide(
                 name, "a record set has the weight 0, which is used only if all others fail: left out"
             )
-        found = [(one, group) for one in sets if (group := self._group(name, type, one, most))]
-        if not found:
+        answers = []
+        for record_set in record_sets:
+            if group := self._group(name, type, record_set, aliases_left):
+                answers.append(_Answer(record_set, group))
+        if not answers:
             return [], ""
-        first = found[0][0]
-        if "Failover" in first:
-            found.sort(key=lambda one: one[0]["Failover"] != "PRIMARY")
-            return [group for _, group in found], "sequence"
-        if "Weight" in first:
-            return [replace(group, weight=one["Weight"]) for one, group in found], "weight"
-        if first.get("MultiValueAnswer"):
-            return [Group(tuple(server for _, group in found for server in group.servers))], ""
-        if "SetIdentifier" not in first:
-            return [found[0][1]], ""
-        return [*self._by_line(name, found)], "source_nearest"
+        first = answers[0]
+        if "Failover" in first.record_set:
+            answers.sort(key=lambda answer: answer.record_set["Failover"] != "PRIMARY")
+            return [answer.group for answer in answers], "sequence"
+        if "Weight" in first.record_set:
+            return [replace(group, weight=record_set["Weight"]) for record_set, group in answers], "weight"
+        if first.record_set.get("MultiValueAnswer"):
+            return [Group(tuple(server for answer in answers for server in answer.group.servers))], ""
+        if "SetIdentifier" not in first.record_set:
+            return [first.group], ""
+        return list(self._by_line(name, answers)), "source_nearest"
 
-    def _by_line(self, name: str, found: Sequence[tuple[Json, Group]]) -> Iterator[Group]:
-        has_china = any(_country(one) == "CN" for one, _ in found)
-        nearest = [one for one, _ in found if one.get("Region") or one.get("GeoProximityLocation")]
-        if nearest:
+    def _by_line(self, name: str, answers: Sequence[_Answer]) -> Iterator[Group]:
+        has_china = any(_country(answer.record_set) == "CN" for answer in answers)
+        first_by_distance = next((answer for answer in answers if _is_by_distance(answer.record_set)), None)
+        if first_by_distance:
             self.conversion.decide(
                 name, "is answered by latency or distance: after the import by continent, others get the first"
             )
-        for one, group in found:
-            lines = self._lines(name, one, has_china)
-            if nearest and one is nearest[0]:
+        for answer in answers:
+            lines = self._lines(name, answer.record_set, has_china)
+            if answer is first_by_distance:
                 lines = (*lines, DEFAULT)
             if lines:
-                yield replace(group, lines=lines)
+                yield replace(answer.group, lines=lines)
 
-    def _lines(self, name: str, one: Json, has_china: bool) -> tuple[str, ...]:
-        place = one.get("GeoLocation") or {}
-        if "SubdivisionCode" in place and place["SubdivisionCode"] != "*":
-            where = f"{place['CountryCode']}-{place['SubdivisionCode']}"
-            self.conversion.decide(name, f"has an answer for {where} alone, which is not a line in trunkline: left out")
+    def _lines(self, name: str, record_set: Json, has_china: bool) -> tuple[str, ...]:
+        geo = record_set.get("GeoLocation") or {}
+        if geo.get("SubdivisionCode", "*") != "*":
+            area = f"{geo['CountryCode']}-{geo['SubdivisionCode']}"
+            self.conversion.decide(name, f"has an answer for {area} alone, which is not a line in trunkline: left out")
             return ()
-        if country := _country(one):
+        if country := _country(record_set):
             return (DEFAULT if country == "*" else country_line(country),)
-        if continent := place.get("ContinentCode"):
-            return (CONTINENTS[continent], *(["internal"] if continent == "AS" and not has_china else []))
-        if "CidrRoutingConfig" in one:
-            return self._location(name, one["CidrRoutingConfig"])
-        region = one.get("Region") or one.get("GeoProximityLocation", {}).get("AWSRegion", "")
-        return (REGIONS.get(region) or REGIONS.get(region.partition("-")[0], DEFAULT),)
+        continent = geo.get("ContinentCode")
+        if continent == "AS" and not has_china:
+            return CONTINENTS[continent], "internal"
+        if continent:
+            return (CONTINENTS[continent],)
+        if "CidrRoutingConfig" in record_set:
+            return self._location(name, record_set["CidrRoutingConfig"])
+        region = record_set.get("Region") or record_set.get("GeoProximityLocation", {}).get("AWSRegion", "")
+        region_prefix, _, _ = region.partition("-")
+        return (REGIONS.get(region) or REGIONS.get(region_prefix, DEFAULT),)
 
-    def _location(self, name: str, given: Json) -> tuple[str, ...]:
-        location = given["LocationName"]
+    def _location(self, name: str, routing: Json) -> tuple[str, ...]:
+        location = routing["LocationName"]
         if location != "*" and location not in self.locations:
             remedy = "export them with aws route53 list-cidr-blocks"
             self.conversion.decide(
@@ -146,18 +161,19 @@ class _Zone:
             return ()
         return (self.locations.get(location, DEFAULT),)
 
-    def _group(self, name: str, type: str, one: Json, most: int) -> Group | None:
+    def _group(self, name: str, type: str, record_set: Json, aliases_left: int) -> Group | None:
         """The servers of one record set."""
-        if not (alias := one.get("AliasTarget")):
-            monitors = self._monitors(name, one)
-            return Group(tuple(with_endpoint(Server(value, monitors=monitors)) for value in _values(one)))
+        alias = record_set.get("AliasTarget")
+        if not alias:
+            monitors = self._monitors(name, record_set)
+            return Group(tuple(with_endpoint(Server(value, monitors=monitors)) for value in _values(record_set)))
         target = _name(alias["DNSName"])
         if (target, type) not in self.sets:
-            return Group((with_endpoint(Server(target, monitors=self._monitors(name, one))),))
-        if not most:
+            return Group((with_endpoint(Server(target, monitors=self._monitors(name, record_set))),))
+        if not aliases_left:
             self.conversion.decide(name, f"leads back to itself through {target}: left out")
             return None
-        groups, policy = self.groups((target, type), most - 1)
+        groups, policy = self.groups((target, type), aliases_left - 1)
         if policy == "source_nearest" or len({group.type for group in groups}) > 1:
             self.conversion.decide(
                 name, f"depends on the client in two steps, through {target}: only the first step is imported"
@@ -166,78 +182,91 @@ class _Zone:
         servers = [replace(server, weight=group.weight) for group in groups for server in group.servers]
         return Group(tuple(servers), policy=policy or groups[0].policy) if servers else None
 
-    def _monitors(self, name: str, one: Json) -> tuple[str, ...]:
-        if not (check := one.get("HealthCheckId")):
+    def _monitors(self, name: str, record_set: Json) -> tuple[str, ...]:
+        check_id = record_set.get("HealthCheckId")
+        if not check_id:
             return ()
-        if check not in self.monitors:
+        if check_id not in self.monitors:
             self.conversion.decide(
-                name, f"its health check {check} is not in the export: add the output of aws route53 list-health-checks"
+                name,
+                f"its health check {check_id} is not in the export: add the output of aws route53 list-health-checks",
             )
-        return tuple(monitor for monitor in [self.monitors.get(check)] if monitor)
+            return ()
+        return (self.monitors[check_id],)
 
 
 def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
     zone = _Zone(conversion)
-    for file, one in responses(files):
-        if one.get("IsTruncated") or one.get("NextToken"):
+    for file, response in responses(files):
+        if response.get("IsTruncated") or response.get("NextToken"):
             raise refused(
                 file, "the list is not complete", "export it without --max-items, or give all pages in one file"
             )
-        if "ResourceRecordSets" in one:
-            for each in one["ResourceRecordSets"]:
-                zone.sets[_name(each["Name"]), each["Type"]].append(each)
-        elif "HealthChecks" in one:
-            for each in one["HealthChecks"]:
-                if body := _monitor(each, conversion):
-                    zone.monitors[each["Id"]] = conversion.add_monitor(body)
-        elif "CidrBlocks" in one:
-            zone.locations |= _add_locations(one, conversion)
+        if "ResourceRecordSets" in response:
+            for record_set in response["ResourceRecordSets"]:
+                zone.sets[_name(record_set["Name"]), record_set["Type"]].append(record_set)
+        elif "HealthChecks" in response:
+            for check in response["HealthChecks"]:
+                if body := _monitor(check, conversion):
+                    zone.monitors[check["Id"]] = conversion.add_monitor(body)
+        elif "CidrBlocks" in response:
+            zone.locations |= _add_locations(response, conversion)
         else:
             raise refused(file, "not a response of list-resource-record-sets", "see trunkline import --help")
     apexes = {name for name, type in zone.sets if type == "SOA"}
-    conversion.zones |= apexes or {min((name for name, type in zone.sets if type == "NS"), key=len, default="")} - {""}
+    delegated = [name for name, type in zone.sets if type == "NS"]
+    if not apexes and delegated:
+        apexes = {min(delegated, key=len)}
+    conversion.zones |= apexes
     for key in [*zone.sets]:
         zone.add(key)
 
 
 def _monitor(check: Json, conversion: Conversion) -> Body | None:
     """The monitor for a health check; None if there is none for its type."""
-    given = check["HealthCheckConfig"]
-    protocol = PROTOCOLS.get(given["Type"])
-    if not protocol or given.get("Inverted") or given.get("Disabled"):
+    settings = check["HealthCheckConfig"]
+    protocol = PROTOCOLS.get(settings["Type"])
+    if not protocol or settings.get("Inverted") or settings.get("Disabled"):
         conversion.decide(
-            check["Id"], f"this health check ({given['Type']}) has no equivalent: its servers count as up"
+            check["Id"], f"this health check ({settings['Type']}) has no equivalent: its servers count as up"
         )
         return None
-    host = given.get("FullyQualifiedDomainName")
-    path = given.get("ResourcePath")
-    name = " ".join(str(part) for part in (protocol, host, given.get("Port"), (path or "").strip("/")) if part)
-    body: Body = {"name": usable_name(name), "protocol": protocol, "interval": given.get("RequestInterval", 30)}
-    body |= {"evaluation_count": given.get("FailureThreshold", 3)}
-    body |= {"port": given["Port"]} if given.get("Port") else {}
+    host = settings.get("FullyQualifiedDomainName")
+    path = settings.get("ResourcePath")
+    name = " ".join(str(part) for part in (protocol, host, settings.get("Port"), (path or "").strip("/")) if part)
+    body: Body = {"name": usable_name(name), "protocol": protocol, "interval": settings.get("RequestInterval", 30)}
+    body["evaluation_count"] = settings.get("FailureThreshold", 3)
+    if settings.get("Port"):
+        body["port"] = settings["Port"]
     if protocol != "tcp":
-        body |= {"status_threshold": 400} | ({"host": host} if host else {}) | ({"path": path} if path else {})
-        body |= {"body_text": given["SearchString"]} if given.get("SearchString") else {}
+        body["status_threshold"] = 400
+        http_fields = {"host": host, "path": path, "body_text": settings.get("SearchString")}
+        body |= {field: value for field, value in http_fields.items() if value}
     return body
 
 
 def _add_locations(response: Json, conversion: Conversion) -> dict[str, str]:
     """Lines for the locations of a CIDR collection, by their names."""
     networks: dict[str, list[str]] = defaultdict(list)
-    for one in response["CidrBlocks"]:
-        networks[one["LocationName"]].append(one["CidrBlock"])
+    for block in response["CidrBlocks"]:
+        networks[block["LocationName"]].append(block["CidrBlock"])
     codes = {name: f"cidr-{re.sub('[^a-z0-9_-]', '-', name.lower())}"[:64] for name in networks}
     for name, code in codes.items():
         conversion.documents["lines"][code] = {"name": code, "title": name, "networks": networks[name]}
     return codes
 
 
-def _country(one: Json) -> str:
-    return str((one.get("GeoLocation") or {}).get("CountryCode", ""))
+def _country(record_set: Json) -> str:
+    geo = record_set.get("GeoLocation") or {}
+    return str(geo.get("CountryCode", ""))
 
 
-def _values(one: Json) -> list[str]:
-    return [_decimal(each["Value"]) for each in one.get("ResourceRecords", [])]
+def _is_by_distance(record_set: Json) -> bool:
+    return bool(record_set.get("Region") or record_set.get("GeoProximityLocation"))
+
+
+def _values(record_set: Json) -> list[str]:
+    return [_decimal(record["Value"]) for record in record_set.get("ResourceRecords", [])]
 
 
 def _name(text: str) -> str:
@@ -247,7 +276,7 @@ def _name(text: str) -> str:
 
 
 def _decimal(value: str) -> str:
-    """The same data with escapes as in zone files, where the numbers are decimal."""
+    """Converts octal escapes to those of zone files, where the numbers are decimal."""
     return _OCTAL.sub(lambda match: f"\\{int(match[1], 8):03}", value)
 
 
