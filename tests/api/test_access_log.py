@@ -7,7 +7,7 @@ from structlog.testing import capture_logs
 from trunkline.api.errors import AccessLog
 from trunkline.errors import Forbidden, NotFound, Unauthorized
 from trunkline.reasons.reason import Reason
-from trunkline.runtime.logs import INTERVAL, MAX_LINES
+from trunkline.runtime.logs import LIMIT_INTERVAL, MAX_LINES
 
 EXPIRED = Unauthorized(Reason("token_expired", name="alice", at=0.0))
 
@@ -19,7 +19,7 @@ def test_each_refusal_is_logged_once_in_a_while() -> None:
         for address in ("192.0.2.1", "192.0.2.2", "192.0.2.1"):
             log.refused(address, EXPIRED)
         log.refused("192.0.2.1", Forbidden(Reason("token_of_place", name="alice", place="beijing")))
-        now = INTERVAL
+        now = LIMIT_INTERVAL
         log.refused("192.0.2.1", EXPIRED)
     starts = [(one["log_level"], one["event"].partition(";")[0].partition(" on ")[0]) for one in lines]
     expired = "the token alice expired"

@@ -100,7 +100,7 @@ async def test_idle_connections_make_room_for_new_ones(tmp_path: Path) -> None:
         notify = message("secondary.example")
         opened = []
         async with asyncio.timeout(TIMEOUT):
-            for _ in range(connections.MAX_PER_CLIENT + 2):
+            for _ in range(connections.MAX_CONNECTIONS_PER_CLIENT + 2):
                 reader, writer = await asyncio.open_connection("127.0.0.1", server.port)
                 writer.write(notify.to_wire(prepend_length=True))
                 assert await reader.readexactly(2)

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from tests.support import given
-from trunkline.control.secondary.follow import LONGEST, SHORTEST, next_check
+from trunkline.control.secondary.follow import MAX_REFRESH, MIN_REFRESH, next_check
 from trunkline.documents.differences import field_changes
 from trunkline.documents.reading.read import read_data
 from trunkline.documents.reading.secret_values import HIDDEN
@@ -92,7 +92,7 @@ def test_secret_is_hidden_and_restored() -> None:
 
 @pytest.mark.parametrize(
     ("refresh", "retry", "normal", "after_failure"),
-    [(7200, 900, LONGEST, LONGEST), (30, 10, 30, 10), (1, 1, SHORTEST, SHORTEST)],
+    [(7200, 900, MAX_REFRESH, MAX_REFRESH), (30, 10, 30, 10), (1, 1, MIN_REFRESH, MIN_REFRESH)],
 )
 def test_times_of_the_soa_record_are_limited(refresh: int, retry: int, normal: int, after_failure: int) -> None:
     zone = given.zone("example.com", given.records("@", "SOA", f"ns1 admin 1 {refresh} {retry} 3600 60"))

@@ -20,7 +20,7 @@ from trunkline.control.logs import history
 from trunkline.control.secondary import fetch
 from trunkline.control.secondary.exchange import Primary
 from trunkline.control.secondary.fetch import retransfer
-from trunkline.control.secondary.follow import LONGEST, PROBLEM, SecondaryZones
+from trunkline.control.secondary.follow import MAX_REFRESH, PROBLEM, SecondaryZones
 from trunkline.documents.document import Document
 from trunkline.documents.token import Role
 from trunkline.documents.zones.zone import Zone
@@ -58,7 +58,7 @@ class Following:
         result = await apply(self.node, documents, by=OPERATOR, why="")
         return tuple(str(one) for one in result.warnings)
 
-    async def pass_time(self, seconds: float = LONGEST) -> None:
+    async def pass_time(self, seconds: float = MAX_REFRESH) -> None:
         self.now += seconds
         await self.zones.refresh()
 

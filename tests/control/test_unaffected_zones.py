@@ -15,7 +15,7 @@ from tests.support.in_process_node import NodeHarness
 from tests.support.waiting import TIMEOUT, wait_until
 from trunkline.control.secondary import announce, fetch
 from trunkline.control.secondary.announce import Announcements
-from trunkline.control.secondary.follow import AT_ONCE, PROBLEM, SecondaryZones
+from trunkline.control.secondary.follow import MAX_ZONES_PER_PRIMARY, PROBLEM, SecondaryZones
 from trunkline.documents.zones import zone
 from trunkline.documents.zones.zone import MANY_RECORDS, RecordSet, Zone
 
@@ -44,7 +44,10 @@ async def test_other_zones_are_transferred(tmp_path: Path, monkeypatch: pytest.M
     monkeypatch.setattr(fetch, "_newer_records", lambda primary, *_: behave(primary.target.endpoint, RECORDS))
     async with NodeHarness(tmp_path).running() as harness:
         await harness.first_checks()
-        servers = {"broken.example": BROKEN, **{f"silent{number}.example": SILENT for number in range(AT_ONCE + 1)}}
+        servers = {
+            "broken.example": BROKEN,
+            **{f"silent{number}.example": SILENT for number in range(MAX_ZONES_PER_PRIMARY + 1)},
+        }
         zones = [Zone(name=name, primaries=(server,)) for name, server in {**servers, "z.example": GOOD}.items()]
         await apply(harness.node, zones, by=given.ANN, why="")
         running = asyncio.create_task(SecondaryZones(harness.node).run())
@@ -63,7 +66,7 @@ async def test_servers_of_other_zones_are_notified(tmp_path: Path, monkeypatch: 
 
     notified: list[str] = []
     monkeypatch.setattr(Announcements, "_send", send)
-    monkeypatch.setattr(announce, "AT_ONCE", 1)
+    monkeypatch.setattr(announce, "MAX_ATTEMPTS_PER_SERVER", 1)
     async with NodeHarness(tmp_path).running() as harness:
         await harness.first_checks()
         zones = [given.zone(f"{name}.example", secondaries=[SILENT]) for name in "ab"]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from trunkline.node.change_feed import KEPT, ChangeFeed
+from trunkline.node.change_feed import MAX_REMEMBERED_CHANGES, ChangeFeed
 
 ONE = ("address", "one")
 OTHER = ("pool", "other")
@@ -23,6 +23,6 @@ async def test_changed_documents_are_named_unless_anything_may_have_changed() ->
 @pytest.mark.anyio
 async def test_old_changes_are_dropped() -> None:
     feed = ChangeFeed()
-    for _ in range(KEPT + 1):
+    for _ in range(MAX_REMEMBERED_CHANGES + 1):
         await feed.notify({ONE})
     assert (feed.since(1), feed.since(0)) == ({ONE}, None)

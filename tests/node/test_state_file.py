@@ -77,10 +77,10 @@ async def test_few_health_changes_wait_for_a_hanging_disk(tmp_path: Path, monkey
     monkeypatch.setattr(Journal, "append", hang)
     snapshot = Snapshot(given.carriers().client_classes)
     state_file = StateFile(tmp_path / "snapshot.bin", lambda: (snapshot, SavedState(1, {})))
-    for _ in range(3 * saved.MAX_WAITING):
+    for _ in range(3 * saved.MAX_WAITING_RECORDS):
         await state_file.record(HealthChange((), snapshot, snapshot), {}, ())
     goes_on.set()
-    assert await asyncio.to_thread(lambda: all(recorded.acquire(timeout=30) for _ in range(saved.MAX_WAITING)))
+    assert await asyncio.to_thread(lambda: all(recorded.acquire(timeout=30) for _ in range(saved.MAX_WAITING_RECORDS)))
     monkeypatch.setattr(saved, "RECORD_TIMEOUT", 30)
     await state_file.record(HealthChange((), snapshot, snapshot), {}, ())  # the last one, after all that waited
-    assert len(written) == saved.MAX_WAITING + 1
+    assert len(written) == saved.MAX_WAITING_RECORDS + 1

@@ -12,7 +12,7 @@ from tests.support.ports import free_port
 from tests.support.processes import running_node
 from tests.support.waiting import eventually
 from trunkline.control.secondary.fetch import AUTHOR
-from trunkline.control.secondary.follow import LONGEST
+from trunkline.control.secondary.follow import MAX_REFRESH
 from trunkline.documents.zones.zone import Zone
 
 DOCUMENTS = """
@@ -57,7 +57,7 @@ def test_zone_is_transferred_steered_and_survives_its_primary(tmp_path: Path) ->
 def test_one_of_two_nodes_transfers_the_zone_for_both_when_the_other_is_notified(tmp_path: Path) -> None:
     notified = free_port()
     with (
-        running_knot(tmp_path / "knot", "www 60 A 192.0.2.1", notifies=notified, refresh=LONGEST) as knot,
+        running_knot(tmp_path / "knot", "www 60 A 192.0.2.1", notifies=notified, refresh=MAX_REFRESH) as knot,
         running_node(tmp_path / "ns1") as primary,
     ):
         eventually(primary.is_fresh)
@@ -70,10 +70,10 @@ def test_one_of_two_nodes_transfers_the_zone_for_both_when_the_other_is_notified
                 eventually(partial(replica.ask, "8.8.8.8", "www.example.com"), {"192.0.2.1"}.__eq__)
                 began = time.monotonic()
                 for address in ("192.0.2.2", "192.0.2.3", "192.0.2.4"):
-                    knot.load(f"www 60 A {address}", refresh=LONGEST)
+                    knot.load(f"www 60 A {address}", refresh=MAX_REFRESH)
                     for node in (primary, replica):
                         eventually(partial(node.ask, "8.8.8.8", "www.example.com"), {address}.__eq__)
-                assert time.monotonic() - began < LONGEST, "NOTIFY had no effect"
+                assert time.monotonic() - began < MAX_REFRESH, "NOTIFY had no effect"
                 written = [row.why for row in client.history("zone", "example.com") if row.by == AUTHOR.name]
             assert written[0] == f"serial 4 from {knot.address}"
             assert len(written) == len({*written})

@@ -19,20 +19,20 @@ from trunkline.store.contract import ALERT, DELIVERY, LogEntry, Store
 RESEND_WINDOW = 3600.0
 """Undelivered alerts are sent after a restart if they are not older than this many seconds."""
 
-MAX_REMEMBERED = 100_000
+MAX_REMEMBERED_ALERTS = 100_000
 """Maximum number of remembered alerts that were already sent."""
 
-HELD = 60.0
+HOLD_TIME = 60.0
 """Seconds for which a node keeps alerts that another node should send."""
 
-MAX_HELD = 10_000
-"""Maximum number of these alerts."""
+MAX_HELD_ALERTS = 10_000
+"""Maximum number of alerts that a node keeps for another node."""
 
 ALL_NODES = "all"
 """Replaces the name of the node in alerts about a problem of several nodes. One of them sends it."""
 
-NOTICED_WITHIN = 10.0
-"""Seconds within which all nodes notice such a problem: the former sender may have sent its alert earlier."""
+SHARED_PROBLEM_SPREAD = 10.0
+"""Seconds within which all nodes notice a shared problem: the former sender may have sent its alert earlier."""
 
 AlertId = tuple[float, str, str, str]
 """Identifies an alert before it has a number in the log: time, kind, key and event."""
@@ -50,15 +50,15 @@ class AlertSender:
     """Passes each alert to the delivery once. `config` returns the newest documents.
 
     If there are several nodes, only the one where `is_sender()` is True sends alerts about addresses and pools. The
-    others keep them for HELD seconds. If the sender fails, the next one sends what is missing. `last` is the time of
-    the last event that this node sent an alert for. `console_url` is that of this node's console, if it has one.
+    others keep them for HOLD_TIME. If the sender fails, the next one sends what is missing. `last` is the time of the
+    last event that this node sent an alert for. `console_url` is the URL of this node's console, if it has one.
     """
 
     def __init__(self, delivery: AlertDelivery, config: Callable[[], Config]) -> None:
         self._delivery = delivery
         self._config = config
         self._sent: dict[AlertId, None] = {}
-        self._held: deque[tuple[Alert, Sequence[ContactGroup]]] = deque(maxlen=MAX_HELD)
+        self._held: deque[tuple[Alert, Sequence[ContactGroup]]] = deque(maxlen=MAX_HELD_ALERTS)
         self.is_sender: Callable[[], bool] = lambda: True
         self.last = 0.0
         self.console_url = ""
@@ -70,10 +70,11 @@ class AlertSender:
             self._hand_over(alert, [groups[name] for name in alert.groups if name in groups])
 
     async def resend(self, store: Store, logged: Iterable[Alert], since: float) -> None:
-        """Sends those of the `logged_alerts` that an earlier process did not deliver to all channels."""
+        """Sends the `logged` alerts that an earlier process did not deliver to all channels."""
         groups = self._config().contact_groups
         delivered: dict[tuple[int, str], set[str]] = {}
-        async for body in (entry.body async for entry in _all(store, DELIVERY, since)):
+        async for entry in _entries_since(store, DELIVERY, since):
+            body = entry.body
             delivered.setdefault((body["alert"], body["group"]), set()).add(body["channel"])
         for alert in logged:
             if _id(alert) not in self._sent:
@@ -82,18 +83,20 @@ class AlertSender:
     def release(self, after: float) -> None:
         """Called when this node becomes the sender. Sends the kept alerts for events later than `after`, the last event
         that the former sender sent an alert for."""
-        since = max(after, time.time() - HELD)
+        since = max(after, time.time() - HOLD_TIME)
         held = list(self._held)
-        self._held = deque(maxlen=MAX_HELD)
+        self._held = deque(maxlen=MAX_HELD_ALERTS)
         for alert, groups in held:
-            if alert.at > since + (NOTICED_WITHIN if alert.key == ALL_NODES else 0.0):
+            margin = SHARED_PROBLEM_SPREAD if alert.key == ALL_NODES else 0.0
+            if alert.at > since + margin:
                 self._hand_over(alert, groups)
 
     def _hand_over(self, alert: Alert, groups: Sequence[ContactGroup]) -> None:
         self._sent[_id(alert)] = None
-        if len(self._sent) > MAX_REMEMBERED:
+        if len(self._sent) > MAX_REMEMBERED_ALERTS:
             del self._sent[next(iter(self._sent))]
-        if (alert.kind != NODE or alert.key == ALL_NODES) and not self.is_sender():
+        is_for_all_nodes = alert.kind != NODE or alert.key == ALL_NODES
+        if is_for_all_nodes and not self.is_sender():
             self._held.append((alert, groups))
         elif groups:
             self.last = max(self.last, alert.at)
@@ -103,8 +106,10 @@ class AlertSender:
 
 
 async def logged_alerts(store: Store, since: float) -> Sequence[Alert]:
-    """Oldest first."""
-    return [alert_of(entry) async for entry in _all(store, ALERT, since)][::-1]
+    """The alerts in the log since that time, oldest first."""
+    alerts = [alert_of(entry) async for entry in _entries_since(store, ALERT, since)]
+    alerts.reverse()
+    return alerts
 
 
 def _id(alert: Alert) -> AlertId:
@@ -118,19 +123,23 @@ def _not_reached(
 
     `delivered` has the titles of the other channels, by alert number and group.
     """
-    found = []
-    for group in (groups[name] for name in alert.groups if name in groups):
+    remaining = []
+    for name in alert.groups:
+        group = groups.get(name)
+        if group is None:
+            continue
         titles = delivered.get((alert.number, group.name), ())
-        reached = {url_of(one) for one in group.channels if title_of(one) in titles}
-        if channels := tuple(one for one in group.channels if url_of(one) not in reached):
-            found.append(group.model_copy(update={"channels": channels}))
-    return found
+        reached = {url_of(channel) for channel in group.channels if title_of(channel) in titles}
+        channels = tuple(channel for channel in group.channels if url_of(channel) not in reached)
+        if channels:
+            remaining.append(group.model_copy(update={"channels": channels}))
+    return remaining
 
 
-async def _all(store: Store, name: str, since: float) -> AsyncIterator[LogEntry]:
+async def _entries_since(store: Store, name: str, since: float) -> AsyncIterator[LogEntry]:
     """All log entries since that time, newest first."""
     before = None
-    while found := await store.read_log(name, since=since, limit=1000, before=before):
-        for entry in found:
+    while page := await store.read_log(name, since=since, limit=1000, before=before):
+        for entry in page:
             yield entry
-        before = found[-1].number
+        before = page[-1].number

@@ -5,10 +5,11 @@ from __future__ import annotations
 import asyncio
 from collections import deque
 from collections.abc import Callable, Set
+from itertools import islice
 
 from trunkline.documents.config import Key
 
-KEPT = 64
+MAX_REMEMBERED_CHANGES = 64
 """Number of changes whose affected documents are remembered."""
 
 
@@ -17,34 +18,34 @@ class ChangeFeed:
 
     def __init__(self) -> None:
         self.count = 0
-        self._last = deque[Set[Key] | None](maxlen=KEPT)
+        self._recent: deque[Set[Key] | None] = deque(maxlen=MAX_REMEMBERED_CHANGES)
         self._changed = asyncio.Condition()
-        self._notifying = set[asyncio.Task[None]]()
+        self._notifying: set[asyncio.Task[None]] = set()
 
     async def notify(self, touched: Set[Key] | None = None) -> None:
         """Notes a change. `touched` are the documents whose status may have changed; None if everything may have."""
         async with self._changed:
             self.count += 1
-            self._last.append(touched)
+            self._recent.append(touched)
             self._changed.notify_all()
 
     def notify_soon(self, touched: Set[Key] | None = None) -> None:
-        """The same for callers that cannot await."""
+        """Notes a change in a task of its own, for callers that cannot await."""
         task = asyncio.get_running_loop().create_task(self.notify(touched))
         self._notifying.add(task)
         task.add_done_callback(self._notifying.discard)
 
     def since(self, count: int) -> Set[Key] | None:
         """The documents whose status may have changed since `self.count` was `count`; None if all may have."""
-        changes = self.count - count
-        if not 0 <= changes <= len(self._last):
+        missed = self.count - count
+        if not 0 <= missed <= len(self._recent):
             return None
-        found = set[Key]()
-        for touched in (self._last[-1 - back] for back in range(changes)):
+        keys: set[Key] = set()
+        for touched in islice(reversed(self._recent), missed):
             if touched is None:
                 return None
-            found |= touched
-        return found
+            keys |= touched
+        return keys
 
     async def until(self, condition: Callable[[], bool], within: float) -> bool:
         """Waits until `condition` returns True. Returns False after `within` seconds."""

@@ -1,14 +1,14 @@
 """Saves all documents in a journal next to the snapshot. A node uses them when it cannot read its store.
 
-Each write of the store appends a group, which ends with its revision. Of the change of a large document, a row of the
-kind REPLACED has only what is replaced in its text.
+Each write of the store appends a group, which ends with its revision. A change of a large document is saved as a row of
+the kind REPLACED, which has only the replacements in the document's text.
 """
 
 from __future__ import annotations
 
 import asyncio
 from collections import defaultdict
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from itertools import chain
 from pathlib import Path
@@ -28,7 +28,7 @@ from trunkline.store.text_diff import Replacement, apply_diff, diff_of
 DOCUMENTS = "documents.jsonl"
 """The name of the file, next to the saved snapshot."""
 
-RETRY = 60.0
+RETRY_DELAY = 60.0
 """Seconds until the next attempt after an error."""
 
 PROBLEM = "saved_documents"
@@ -44,7 +44,7 @@ class DocumentsFile:
         self._journal = Journal(path)
         self._problems = problems
         self._is_outdated = False
-        self._seen: int | None = None
+        self._last_read_mtime: int | None = None
 
     async def follow(self, store: Store) -> None:
         """Keeps the file up to date until cancelled. After an error, such as a full disk, it tries again."""
@@ -57,14 +57,14 @@ class DocumentsFile:
                 path = str(self._journal.path)
                 text = str(error.strerror)
                 self._problems.report(PROBLEM, Reason("documents_not_saved", path=path, error=text))
-                await asyncio.sleep(RETRY)
+                await asyncio.sleep(RETRY_DELAY)
 
     async def _follow(self, store: Store) -> None:
         """Appends each write, until the file is so large that it has to be written again."""
         revision = await store.revision()
         if self._is_outdated or await asyncio.to_thread(self._journal.last) != revision:
             contents = await store.read()
-            rows = ((one.kind, one.key, one.revision, one.body) for one in contents.documents)
+            rows = ((document.kind, document.key, document.revision, document.body) for document in contents.documents)
             revision = contents.revision
             await asyncio.to_thread(self._journal.write, rows, revision)
             self._is_outdated = False
@@ -79,7 +79,7 @@ class DocumentsFile:
                 return
 
     def _append(self, written: Write) -> None:
-        self._journal.append((_row(one, written.revision) for one in written.changes), written.revision)
+        self._journal.append((_row(change, written.revision) for change in written.changes), written.revision)
 
     def complete(self, config: Config) -> None:
         """Saves these documents if the file lacks some of their writes, because the store failed before `follow` read
@@ -96,12 +96,14 @@ class DocumentsFile:
         """The documents in the file; None if it is missing or damaged, or has not changed since the last call."""
         path = self._journal.path
         try:
-            before = self._seen
-            self._seen = path.stat().st_mtime_ns
-            if self._seen == before:
+            mtime = path.stat().st_mtime_ns
+            if mtime == self._last_read_mtime:
                 return None
-            found, revision = self._journal.read()
-            return Contents(int(revision), tuple(_documents(found.values()))) if revision != 0 else None
+            self._last_read_mtime = mtime
+            rows, revision = self._journal.read()
+            if revision == 0:
+                return None
+            return Contents(int(revision), tuple(_documents(rows.values())))
         except FileNotFoundError:
             return None
         except Exception as error:  # whatever a damaged file contains, it must not prevent a start
@@ -118,17 +120,24 @@ def _row(change: StoredChange, revision: Revision) -> Row:
 
 
 def _documents(rows: Iterable[Row]) -> Iterator[StoredDocument]:
-    """The documents in these rows. Those with the kind REPLACED are in the order in which they were written."""
+    """The documents in these rows. The rows of the kind REPLACED must be in the order in which they were written."""
     documents: list[StoredDocument] = []
-    replaced = defaultdict[Key, list[tuple[Revision, list[Replacement]]]](list)
-    for kind, key, at, body in rows:
+    diffs: defaultdict[Key, dict[Revision, list[Replacement]]] = defaultdict(dict)
+    for kind, key, revision, body in rows:
         if kind == REPLACED and body:
-            replaced[body["kind"], body["key"]].append((at, [Replacement(*one) for one in body["replaced"]]))
+            diffs[body["kind"], body["key"]][revision] = [Replacement(*fields) for fields in body["replaced"]]
         elif body is not None:
-            documents.append(StoredDocument(kind, key, body, at))
-    for one in documents:
-        later = [(at, change) for at, change in replaced.get((one.kind, one.key), ()) if at > one.revision]
-        if later:
-            text = apply_diff(encode(one.body), chain.from_iterable(change for _, change in later))
-            one = replace(one, body=JsonObject(text), revision=later[-1][0])
-        yield one
+            documents.append(StoredDocument(kind, key, body, revision))
+    for document in documents:
+        diffs_by_revision = diffs.get((document.kind, document.key))
+        yield _with_diffs(document, diffs_by_revision) if diffs_by_revision else document
+
+
+def _with_diffs(document: StoredDocument, diffs: Mapping[Revision, list[Replacement]]) -> StoredDocument:
+    """The document after the diffs that are newer than it is."""
+    revisions = [revision for revision in diffs if revision > document.revision]
+    if not revisions:
+        return document
+    replacements = chain.from_iterable(diffs[revision] for revision in revisions)
+    text = apply_diff(encode(document.body), replacements)
+    return replace(document, body=JsonObject(text), revision=revisions[-1])

@@ -1,13 +1,12 @@
-"""Converts events to log entries of the store, and back. Keeps those that wait until the store can be written.
+"""Converts events to log entries of the store, and back, and queues events until the store can be written.
 
-The memory for these is limited, but the newest statuses are never dropped."""
+The size of the queue is limited, but the newest statuses are never dropped."""
 
 from __future__ import annotations
 
 from collections import ChainMap, deque
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from dataclasses import asdict, dataclass, field, replace
-from itertools import chain
 from typing import Any, cast
 
 from trunkline.alerts.text import Alert
@@ -22,12 +21,14 @@ from trunkline.results.answers import AnswerChange
 from trunkline.results.logs import DeliveryResult
 from trunkline.store.contract import ALERT, DELIVERY, STATUS, SWITCH, LogEntry
 
-MAX_WAITING, MAX_ROWS = 1000, 100_000
-"""Maximum number of publications that wait, and of their log entries. Above this, only the last statuses and alerts of
-the oldest ones are kept."""
+MAX_WAITING_PUBLICATIONS = 1000
+"""Publications that may wait. Above this, only the last statuses and alerts of the oldest ones are kept."""
+
+MAX_ROWS = 100_000
+"""Log entries that may wait. Above this, the oldest publications are combined in the same way."""
 
 MAX_ALERTS = 10_000
-"""Maximum number of alerts that are kept of these oldest publications."""
+"""Alerts that are kept of the combined publications."""
 
 ROWS_AT_ONCE = 10_000
 """Maximum number of log entries that are written together, unless a single publication has more."""
@@ -48,7 +49,7 @@ class PendingEvents:
         return len(self.statuses) + len(self.alerts) + len(self.switches)
 
     def joined(self, later: PendingEvents) -> PendingEvents:
-        """Combines this with later events. The changed answers of this one are dropped."""
+        """Combines these events with later ones. Only the later changed answers are kept."""
         alerts = (*self.alerts, *later.alerts)[-MAX_ALERTS:]
         return PendingEvents(later.at, self.statuses | later.statuses, alerts, later.switches)
 
@@ -84,24 +85,27 @@ class PendingQueue:
 
     def _bound(self) -> None:
         waiting = self._waiting
-        while len(waiting) > MAX_WAITING or (len(waiting) > 1 and _rows(waiting) > MAX_ROWS):
-            waiting.appendleft(waiting.popleft().joined(waiting.popleft()))
+        while self._is_too_large():
+            oldest = waiting.popleft()
+            waiting[0] = oldest.joined(waiting[0])
+
+    def _is_too_large(self) -> bool:
+        if len(self._waiting) > MAX_WAITING_PUBLICATIONS:
+            return True
+        return len(self._waiting) > 1 and sum(events.rows for events in self._waiting) > MAX_ROWS
 
 
-def _rows(events: Iterable[PendingEvents]) -> int:
-    return sum(one.rows for one in events)
-
-
-def entries_of(events: Sequence[PendingEvents], logged: Statuses) -> tuple[list[LogEntry], Statuses]:
+def entries_of(publications: Sequence[PendingEvents], logged: Statuses) -> tuple[list[LogEntry], Statuses]:
     """The log entries to write, alerts first, and the statuses in them. `logged` are the last statuses in the log."""
-    entries = [alert_entry(alert) for alert in chain.from_iterable(one.alerts for one in events)]
+    entries = [alert_entry(alert) for events in publications for alert in events.alerts]
     written: Statuses = {}
-    for one in events:
-        new = not_logged(one.statuses, ChainMap(written, logged))
+    for events in publications:
+        new = not_logged(events.statuses, ChainMap(written, logged))
         written |= new
         entries += (status_entry(subject, status) for subject, status in new.items())
-        entries += (switch_entry(one.at, change) for change in one.switches)
-        entries += [moment_entry(one.at, one.switches)] if one.switches else []
+        entries += (switch_entry(events.at, change) for change in events.switches)
+        if events.switches:
+            entries.append(moment_entry(events.at, events.switches))
     return entries, written
 
 
@@ -139,14 +143,14 @@ def status_entry(subject: SubjectKey, status: StatusRecord) -> LogEntry:
 
 def switch_entry(at: float, change: AnswerChange) -> LogEntry:
     """The entry for a changed answer on one line of an access domain."""
-    answers: dict[str, Any] = {"line": change.line, "before": list(change.before), "after": list(change.after)}
-    return LogEntry(
-        SWITCH,
-        at,
-        AccessDomain.kind,
-        change.access_domain,
-        answers | {"because": change.because, "reason": change.reason.as_json()},
-    )
+    body: dict[str, Any] = {
+        "line": change.line,
+        "before": list(change.before),
+        "after": list(change.after),
+        "because": change.because,
+        "reason": change.reason.as_json(),
+    }
+    return LogEntry(SWITCH, at, AccessDomain.kind, change.access_domain, body)
 
 
 def alert_entry(alert: Alert) -> LogEntry:
@@ -172,10 +176,11 @@ def alert_of(entry: LogEntry) -> Alert:
     event = Event(body["event"])
     groups = tuple(body["groups"])
     alert = Alert(entry.number, entry.at, event, entry.kind, entry.key, body["title"], body["body"], groups)
+    not_sent = body.get("not_sent")
     return replace(
         alert,
         severity=Severity(body.get("severity", "warning")),
-        not_sent=read_reason(why, why["code"]) if (why := body.get("not_sent")) else None,
+        not_sent=read_reason(not_sent, not_sent["code"]) if not_sent else None,
         follows=tuple(body.get("follows", ())),
         is_flapping=body.get("flapping", False),
     )

@@ -28,7 +28,7 @@ from trunkline.node.event_entries import (
 )
 from trunkline.node.problems import ALERT_DELAYS, PRIMARY_GONE, SHARED, NodeProblem, Problems
 from trunkline.node.publisher import EngineUpdate
-from trunkline.node.status_tracker import Statuses, StatusTracker, log_answers
+from trunkline.node.status_tracker import Statuses, StatusTracker
 from trunkline.reasons.reason import Reason
 from trunkline.results.logs import DeliveryResult
 from trunkline.runtime.logs import log
@@ -65,8 +65,8 @@ class EventLog:
         self._node = node
         self._alerts = AlertSender(delivery, config)
         self._statuses = StatusTracker()
-        self._left_out = set[str]()
-        """Problems without an alert."""
+        self._left_out: set[str] = set()
+        """The codes of problems for which no alert was sent."""
         self._node_alerts = NodeAlerts(self._alert_of_node, problem_delay)
         self._without_alerts: deque[tuple[PendingEvents, Sequence[StatusChange], Situation]] = deque()
         self._gate = Gate()
@@ -84,9 +84,10 @@ class EventLog:
         """Called after each update of the engine: sends alerts and logs the changes."""
         statuses, changes = self._statuses.take(update)
         self._situation = replace(self._situation, config=update.config, availability=update.current)
-        log_answers(update.changes, update.left_out)
-        if more := update.left_out:
-            log.warning(f"{more} more lines of access domains were switched than the log keeps of one moment")
+        if update.left_out:
+            log.warning(
+                f"{update.left_out} more lines of access domains were switched than the log keeps of one moment"
+            )
         self._queue(PendingEvents(update.at, statuses, switches=update.changes), changes)
 
     @property
@@ -94,9 +95,9 @@ class EventLog:
         """Sends the alerts."""
         return self._alerts
 
-    def delivered(self, what: DeliveryResult, at: float) -> None:
+    def delivered(self, result: DeliveryResult, at: float) -> None:
         """Called with the result of a delivery. `at` is in seconds since the epoch."""
-        self._delivered.append((at, what))
+        self._delivered.append((at, result))
         self._due.set()
 
     def node_problem(self, problem: NodeProblem, exists: bool) -> None:
@@ -139,17 +140,20 @@ class EventLog:
             self._send(PendingEvents(events.at, events.statuses, alerts, events.switches))
 
     async def _alerts_for(self, changes: Sequence[StatusChange], situation: Situation, now: float) -> list[Alert]:
-        """Also the alerts that have waited until now. Sets the timer for the next of these."""
+        """The alerts for these changes, and the alerts that have waited until now. Sets the timer for the next one."""
         async with self._using_gate:
             if not changes and (self._gate.is_empty or not situation.config.documents):
                 return []
             alerts = await asyncio.to_thread(alerts_for, changes, situation, self._gate, now)
             if self._gate_timer:
                 self._gate_timer.cancel()
-            if (due := self._gate.next_due) is not None:
-                later = asyncio.get_running_loop().call_later
-                self._gate_timer = later(due - time.time(), lambda: self._queue(PendingEvents(time.time())))
+            due = self._gate.next_due
+            if due is not None:
+                self._gate_timer = asyncio.get_running_loop().call_later(due - time.time(), self._release_due_alerts)
             return alerts
+
+    def _release_due_alerts(self) -> None:
+        self._queue(PendingEvents(time.time()))
 
     def _send(self, events: PendingEvents) -> None:
         self._alerts.send(events.alerts)
@@ -159,7 +163,7 @@ class EventLog:
     def _alert_of_node(self, event: Event, problem: NodeProblem) -> None:
         config = self._config()
         now = time.time()
-        newest = next((one for one in self._problems.present if one.code == problem.code), problem)
+        newest = next((present for present in self._problems.present if present.code == problem.code), problem)
         if self._is_left_out(event, newest):
             return
         key = ALL_NODES if problem.code in SHARED else self._node
@@ -183,7 +187,9 @@ class EventLog:
         """
         missed = self._statuses.missed(logged)
         alerts = await self._alerts_for(missed, self._situation, time.time())
-        outdated = {one.subject for one in missed if self._statuses.newest.get(one.subject) is not one.status}
+        outdated = {
+            change.subject for change in missed if self._statuses.newest.get(change.subject) is not change.status
+        }
         alerts = [alert for alert in alerts if (alert.kind, alert.key) not in outdated]
         self._statuses.log_was_read(logged)
         self._alerts.send(alerts)
@@ -193,7 +199,9 @@ class EventLog:
     async def _write_next(self, store: Store, logged: Statuses) -> bool:
         """Writes the oldest events and delivery results. If the store refuses them, keeps them and returns False."""
         events = self._pending.take()
-        delivered = [self._delivered.popleft() for _ in range(0 if events else min(len(self._delivered), ROWS_AT_ONCE))]
+        delivered: list[tuple[float, DeliveryResult]] = []
+        while not events and self._delivered and len(delivered) < ROWS_AT_ONCE:
+            delivered.append(self._delivered.popleft())
         entries, statuses = await in_background(entries_of, events, logged)
         entries += self._delivery_entries(delivered)
         try:
@@ -204,7 +212,7 @@ class EventLog:
             self._problems.report("event_log", Reason("log_not_writable", error=str(error)))
             return False
         logged |= statuses
-        self._remember_numbers(chain.from_iterable(one.alerts for one in events), numbers)
+        self._remember_numbers(chain.from_iterable(publication.alerts for publication in events), numbers)
         if entries:
             self._problems.clear("event_log")
         return True
@@ -230,7 +238,7 @@ class NodeAlerts:
         self._alert = alert
         self._delay = delay
         self._new: dict[str, asyncio.TimerHandle] = {}
-        self._alerted = set[str]()
+        self._alerted: set[str] = set()
 
     def take(self, problem: NodeProblem, exists: bool) -> None:
         """Called when a problem begins or spreads, and when it ends."""

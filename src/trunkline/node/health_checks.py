@@ -18,45 +18,45 @@ from trunkline.probes.scheduler import AT_ONCE, CheckScheduler, Tallies
 from trunkline.results.checks import TaskState
 from trunkline.runtime.threads import off_loop
 
-CLOCK_STEP = 0.5
+MIN_CLOCK_STEP = 0.5
 """Seconds by which the clock must have been set to matter."""
 
 
 class _ChangedTasks(NamedTuple):
-    """The tasks that replace the `former` ones, or all if that is None."""
+    """New tasks, which replace the `former` ones, or all tasks if `former` is None."""
 
     former: Mapping[Task, ExpectedTask] | None
     expected: Mapping[Task, ExpectedTask]
     assignments: Mapping[Task, Assignment]
 
 
-def _compare(before: Config | None, after: Config, place: str) -> _ChangedTasks:
+def _compare(before: Config | None, after: Config, location: str) -> _ChangedTasks:
     names = changed_checks(before, after) if before else None
-    former = expected_of(before, place, names) if before else None
-    return _ChangedTasks(former, expected_of(after, place, names), assignments_of(after, place, names))
+    former = expected_of(before, location, names) if before else None
+    return _ChangedTasks(former, expected_of(after, location, names), assignments_of(after, location, names))
 
 
 class HealthChecks:
-    """`changed` are the addresses whose verdicts changed since the last publication.
+    """The checks of one `location`. `changed` are the addresses whose verdicts changed since the last publication.
 
     `reported` is called after each report. `listeners` receive all reports.
     """
 
-    def __init__(self, prober: Prober, place: str, reported: Callable[[], None], at_once: int = AT_ONCE) -> None:
+    def __init__(self, prober: Prober, location: str, reported: Callable[[], None], at_once: int = AT_ONCE) -> None:
         self.health = HealthState()
         self.changed: set[str] = set()
-        self.scheduler = CheckScheduler(prober, place, self._take_own, at_once=at_once)
+        self.scheduler = CheckScheduler(prober, location, self._take_own, at_once=at_once)
         self.listeners: list[Callable[[Collection[Report]], None]] = []
         self._reported = reported
-        self.location = place
-        self._clock = time.time() - time.monotonic()
-        self._earlier: tuple[Report, ...] = ()
+        self.location = location
+        self._clock_offset = time.time() - time.monotonic()
+        self._loaded_reports: tuple[Report, ...] = ()
         self._assigned: Config | None = None
 
     def load(self, tallies: Tallies, reports: tuple[Report, ...]) -> None:
         """Loads the saved state of an earlier process: its checks, and the reports of other locations."""
         self.scheduler.load(tallies)
-        self._earlier = reports
+        self._loaded_reports = reports
 
     def begin(self, config: Config) -> None:
         """Starts the checks. The loaded verdicts count until each task has been checked."""
@@ -71,8 +71,9 @@ class HealthChecks:
             self._use(config, _compare(self._assigned, config, self.location))
 
     async def follow(self, config: Config) -> None:
-        """As `assign`, but compares many documents in a thread. Not for several callers at once."""
-        if (before := self._assigned) is None:
+        """Does what `assign` does, but compares many documents in a thread. Only one caller may use it at a time."""
+        before = self._assigned
+        if before is None:
             self.assign(config)
         elif config is not before:
             compared = await off_loop(lambda: _compare(before, config, self.location), count_changes(before, config))
@@ -88,17 +89,19 @@ class HealthChecks:
         """Adds reports of any location."""
         reports = tuple(reports)
         self.changed |= self.health.add_reports(reports, self.now())
-        for listener in self.listeners if pass_on else ():
-            listener(reports)
+        if pass_on:
+            for listener in self.listeners:
+                listener(reports)
         self._reported()
 
     def now(self) -> float:
         """The time in seconds since the epoch. If the clock was set, the times in the reports are adjusted first."""
         now = time.time()
-        clock = now - time.monotonic()
-        if abs(step := clock - self._clock) > CLOCK_STEP:
+        offset = now - time.monotonic()
+        step = offset - self._clock_offset
+        if abs(step) > MIN_CLOCK_STEP:
             self.health.follow_clock(step)
-            self._clock = clock
+            self._clock_offset = offset
         return now
 
     def take_changed(self) -> set[str]:
@@ -110,12 +113,13 @@ class HealthChecks:
     def state_of(self, names: Collection[str]) -> tuple[Tallies, tuple[Report, ...]]:
         """The state of this node's checks of these addresses, and the reports of other locations on them."""
         config = self._assigned or Config()
-        known = [config.addresses[name] for name in names if name in config.addresses]
-        endpoints = {task: address.endpoint for address in known for task in tasks_of(address, config)}
-        found = {about: self.scheduler.tally_of(*about) for about in endpoints.items()}
-        return {about: one for about, one in found.items() if one}, self.health.reports_of_others(
-            self.location, endpoints
-        )
+        addresses = [config.addresses[name] for name in names if name in config.addresses]
+        endpoints = {task: address.endpoint for address in addresses for task in tasks_of(address, config)}
+        tallies = {}
+        for task, endpoint in endpoints.items():
+            if tally := self.scheduler.tally_of(task, endpoint):
+                tallies[task, endpoint] = tally
+        return tallies, self.health.reports_of_others(self.location, endpoints)
 
     async def _take_own(self, report: Report) -> None:
         self.take([report])
@@ -135,11 +139,12 @@ class HealthChecks:
         Without them the location that reports first after a start would decide alone. A report that had expired before
         the last check of its task stays expired: its location was silent.
         """
-        loaded = self._earlier
-        self._earlier = ()
-        own_checks = ((task, tally.checked) for (task, _), tally in self.scheduler.tallies.items())
+        loaded = self._loaded_reports
+        self._loaded_reports = ()
+        check_times = [(task, tally.checked) for (task, _), tally in self.scheduler.tallies.items()]
+        check_times += [(report.task, report.checked) for report in loaded]
         last_check: dict[Task, float] = {}
-        for task, checked in (*own_checks, *((report.task, report.checked) for report in loaded)):
+        for task, checked in check_times:
             last_check[task] = max(checked, last_check.get(task, 0.0))
         now = time.time()
         reports = []

@@ -20,88 +20,97 @@ from typing import Any, cast
 
 from trunkline.store.json_object import JsonObject
 
-PRIVATE = 0o600
+PRIVATE_MODE = 0o600
 """File mode: only the owner may read and write. Snapshots and documents contain keys and passwords."""
 
 LINES_AT_ONCE = 1000
-"""Lines that are written together: all may take much memory."""
+"""Lines that are written together. Encoding all lines at once may take much memory."""
 
-SPARE = 1 << 20
+SPARE_BYTES = 1 << 20
 """A journal is too large if it has more than twice the size of its rows, plus this many bytes."""
+
+_TAIL_BYTES = 32
+"""So much of the end of a journal contains the line that ends its last group."""
 
 Row = tuple[str, str, int, Mapping[str, Any] | None]
 
 
 class Journal:
-    """One file. Thread-safe."""
+    """One journal file. Thread-safe."""
 
     def __init__(self, path: Path) -> None:
         self.path = path
         self._lock = Lock()
-        self._later: list[bytes] | None = None
-        self._written: int | None = None
-        """Its size when it was written whole or, if this process has not done so yet, before the first change."""
+        self._appended_since_begin: list[bytes] | None = None
+        self._whole_size: int | None = None
+        """The size of the file when this process last wrote it whole, or else before its first change."""
 
     @property
     def is_too_large(self) -> bool:
-        """Whether it should be written whole again, because most of it may be outdated."""
-        return self._written is not None and self.path.stat().st_size > 2 * self._written + SPARE
+        """Whether the file should be written whole again, because most of it may be outdated."""
+        return self._whole_size is not None and self.path.stat().st_size > 2 * self._whole_size + SPARE_BYTES
 
     def begin(self) -> None:
-        """Called before the rows for the next `write` are determined. It keeps what is appended after this."""
+        """Called before the rows for the next `write` are collected. That write keeps what is appended after this."""
         with self._lock:
-            self._later = []
+            self._appended_since_begin = []
 
     def write(self, rows: Iterable[Row], end: object) -> None:
         """Replaces the whole content atomically. If this raises OSError, the file still has the old one."""
         new = write_beside(self.path, _lines(rows, end))
         with self._lock:
-            if self._later:
-                append(new, b"".join(self._later), sync=False)
-            self._later = None
-            self._written = new.stat().st_size
+            if self._appended_since_begin:
+                append(new, b"".join(self._appended_since_begin), sync=False)
+            self._appended_since_begin = None
+            self._whole_size = new.stat().st_size
             new.replace(self.path)
 
     def append(self, rows: Iterable[Row], end: object, *, sync: bool = True) -> None:
         """Appends a group. Without `sync` it survives if the process is killed, but not a power failure."""
         with self._lock:
-            if self._written is None:
-                self._written = self.path.stat().st_size if self.path.exists() else 0
-            if self._later is None:
+            if self._whole_size is None:
+                self._whole_size = self.path.stat().st_size if self.path.exists() else 0
+            if self._appended_since_begin is None:
                 append(self.path, _lines(rows, end), sync=sync)
             else:
-                self._later.append(b"".join(_lines(rows, end)))
-                append(self.path, self._later[-1], sync=sync)
+                group = b"".join(_lines(rows, end))
+                self._appended_since_begin.append(group)
+                append(self.path, group, sync=sync)
 
     def read(self) -> tuple[dict[tuple[str, str], Row], Any]:
         """The rows by kind and key, and the last line of a group. What follows a damaged line is ignored, and the last
         line is None then."""
-        found: dict[tuple[str, str], Row] = {}
+        rows: dict[tuple[str, str], Row] = {}
         group: list[Row] = []
         end = None
-        for line in self.path.read_bytes().split(b"\n")[:-1]:
+        *complete_lines, _ = self.path.read_bytes().split(b"\n")
+        for line in complete_lines:
             try:
                 row = json.loads(line)
             except (ValueError, RecursionError):
-                return found, None
+                return rows, None
             if isinstance(row, list):
                 group.append(cast(Row, row))
             else:
-                found.update(((kind, key), (kind, key, revision, body)) for kind, key, revision, body in group)
+                rows.update(((kind, key), (kind, key, revision, body)) for kind, key, revision, body in group)
                 group = []
                 end = row
-        return found, end
+        return rows, end
 
     def last(self) -> Any:
         """The last line; None if the file is missing or ends with an incomplete group."""
         try:
             with self.path.open("rb") as file:
-                begin = file.seek(max(0, file.seek(0, 2) - 32))
-                lines = file.read().split(b"\n")
+                size = file.seek(0, os.SEEK_END)
+                start = file.seek(max(0, size - _TAIL_BYTES))
+                *lines, unfinished = file.read().split(b"\n")
         except FileNotFoundError:
             return None
-        is_whole = len(lines) > (1 if begin == 0 else 2) and not lines[-1]
-        return json.loads(lines[-2]) if is_whole and lines[-2].isalnum() else None
+        if start > 0:
+            lines = lines[1:]  # the tail may begin in the middle of a line
+        if unfinished or not lines or not lines[-1].isalnum():
+            return None
+        return json.loads(lines[-1])
 
 
 _ENCODER = json.JSONEncoder(ensure_ascii=False, separators=(",", ":"))
@@ -129,7 +138,7 @@ def write_beside(path: Path, content: bytes | Iterable[bytes]) -> Path:
     beside = path.with_suffix(".new")
     try:
         with open(beside, "wb", opener=_private) as file:
-            os.fchmod(file.fileno(), PRIVATE)  # it may be left over from a crash
+            os.fchmod(file.fileno(), PRIVATE_MODE)  # it may be left over from a crash
             _write(file.fileno(), content)
     except OSError:
         beside.unlink(missing_ok=True)
@@ -152,13 +161,15 @@ def append(path: Path, content: bytes | Iterable[bytes], *, sync: bool = True) -
 
 
 def _private(path: str, flags: int) -> int:
-    return os.open(path, flags, PRIVATE)
+    return os.open(path, flags, PRIVATE_MODE)
 
 
 def _write(file: int, content: bytes | Iterable[bytes], *, sync: bool = True) -> None:
-    for part in (content,) if isinstance(content, bytes) else content:
+    parts = [content] if isinstance(content, bytes) else content
+    for part in parts:
         rest = memoryview(part)
         while rest:
-            rest = rest[os.write(file, rest) :]
+            written = os.write(file, rest)
+            rest = rest[written:]
     if sync:
         os.fsync(file)

@@ -1,5 +1,5 @@
-"""Sums up the answers that changed at one moment. One failure can change those of thousands of access domains, which
-is too many entries to read and count each time that somebody looks."""
+"""Summarises the answers that changed at one moment. One failure can change the answers of thousands of access domains,
+which is too many entries to read and count for each request."""
 
 from __future__ import annotations
 
@@ -14,20 +14,21 @@ from trunkline.results.answers import AnswerChange
 from trunkline.store.contract import MOMENT, LogEntry
 
 MAX_GROUPS = 100
-"""Different changes that are kept of one moment, those of the most access domains."""
+"""Groups of changes that are kept of one moment. The groups with the most access domains are kept."""
 
 
 def moment_entry(at: float, changes: Sequence[AnswerChange]) -> LogEntry:
     """The entry for all changes of that moment, grouped by line, answers and cause; see LoggedMoment."""
     causes = cache(lambda reason: frozenset(causes_in(reason)))
     groups: dict[Hashable, list[AnswerChange]] = {}
-    for one in changes:
-        groups.setdefault((one.line, one.before, one.after, causes(one.reason)), []).append(one)
+    for change in changes:
+        group_key = change.line, change.before, change.after, causes(change.reason)
+        groups.setdefault(group_key, []).append(change)
     largest = sorted(groups.values(), key=lambda group: (-len(group), group[0].line))[:MAX_GROUPS]
     body = {
-        "count": len({one.access_domain for one in changes}),
+        "count": len({change.access_domain for change in changes}),
         "is_complete": len(changes) < MAX_CHANGES,
-        "changes": [*map(_group, largest)],
+        "changes": [_group(group) for group in largest],
         "left_out": len(groups) - len(largest),
     }
     return LogEntry(MOMENT, at, AccessDomain.kind, "", body)
@@ -41,5 +42,5 @@ def _group(changes: Sequence[AnswerChange]) -> dict[str, Any]:
         "after": list(first.after),
         "because": first.because,
         "reason": first.reason.as_json(),
-        "access_domains": sorted({one.access_domain for one in changes}),
+        "access_domains": sorted({change.access_domain for change in changes}),
     }

@@ -14,6 +14,7 @@ import time
 from collections.abc import Awaitable, Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cached_property
+from typing import NamedTuple
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key, affected_names
@@ -62,7 +63,7 @@ class EngineState:
 
     @cached_property
     def dead_ends(self) -> DeadEnds:
-        """What is answered with a CNAME record that leads to no address."""
+        """The names that are answered with a CNAME record that leads to no address."""
         return find_dead_ends(self.compiled, self.availability)
 
 
@@ -84,6 +85,14 @@ class EngineUpdate:
     keys: Collection[str]
     reevaluated: Collection[Key]
     left_out: int = 0
+
+
+class _Publication(NamedTuple):
+    """The new state, the recompiled access domains, and the addresses and pools whose status was determined again."""
+
+    state: EngineState
+    keys: Collection[str]
+    reevaluated: Collection[Key]
 
 
 async def _record_nothing(change: HealthChange) -> None:
@@ -147,7 +156,8 @@ class Publisher:
         """
         replace_all = replace_all or config.lines != self.compiled.config.lines
         publish = self._publish_everything if replace_all else self._publish_differences
-        await self._adopt(*await asyncio.to_thread(publish, config, verdicts, changed))
+        publication = await asyncio.to_thread(publish, config, verdicts, changed)
+        await self._adopt(publication.state, publication.keys, publication.reevaluated)
 
     async def publish_table(self, table: LineTable) -> None:
         """Publishes the same documents and availability with another line table."""
@@ -159,10 +169,12 @@ class Publisher:
         """Publishes the new verdicts on these addresses, unless they change more answers than the brake allows."""
         before = self.published
         config = self.compiled.config
-        brake = self.compiled.config.settings.brake
+        brake = config.settings.brake
         known = [name for name in names if name in config.addresses]
         current = await off_loop(lambda: before.current.with_new_verdicts(config, verdicts, known), len(known))
-        names = {*known, *(before.held.statuses if before.held else ())}
+        names = set(known)
+        if before.held:
+            names.update(before.held.statuses)
         statuses = before.availability.addresses
         decisive = [name for name in names if _is_decisive(statuses.get(name), current.addresses.get(name))]
 
@@ -172,17 +184,18 @@ class Publisher:
             return keys, EngineState(before.compiler, current, compiled, current)
 
         keys, after = await off_loop(recompile, _count_domains(decisive, config))
-        found: FirstChanges | None = None
+        changes: FirstChanges | None = None
         if brake.per_cent is not None:
-            found = await self._answer_changes(after, keys)
-            if reason := self.brake_refusal(found.total, after.compiled):
+            changes = await self._answer_changes(after, keys)
+            if reason := self.brake_refusal(changes.total, after.compiled):
                 await self._hold_back(reason, current, names)
                 return
-            self._recent_changes = self._recent_changes.with_changes(found.total, brake.window, time.monotonic())
-        snapshots = before.compiled.snapshot, after.compiled.snapshot
-        await self._record(HealthChange(names, *snapshots))
-        await off_loop(lambda: self.engine.publish(difference(*snapshots)), len(keys))
-        await self._adopt(after, keys, _status_keys(names, config), found)
+            self._recent_changes = self._recent_changes.with_changes(changes.total, brake.window, time.monotonic())
+        old_snapshot = before.compiled.snapshot
+        new_snapshot = after.compiled.snapshot
+        await self._record(HealthChange(names, old_snapshot, new_snapshot))
+        await off_loop(lambda: self.engine.publish(difference(old_snapshot, new_snapshot)), len(keys))
+        await self._adopt(after, keys, _status_keys(names, config), changes)
 
     def with_held_statuses(self, config: Config, current: Availability) -> Availability:
         """The availability that answers would use with these documents, if the brake keeps holding what it holds."""
@@ -205,9 +218,10 @@ class Publisher:
         statuses = self.published.availability.addresses
         if not held:
             log.warning(f"the brake holds: {reason}; `trunkline brake release` applies the changes")
-        since, revision = (held.since, held.revision) if held else (time.time(), config.revision)
-        kept = frozen_statuses(config, current, {name: statuses[name] for name in names if name in statuses})
-        after = replace(self.published, current=current, held=Frozen(since, reason, revision, kept))
+        since = held.since if held else time.time()
+        revision = held.revision if held else config.revision
+        frozen = frozen_statuses(config, current, {name: statuses[name] for name in names if name in statuses})
+        after = replace(self.published, current=current, held=Frozen(since, reason, revision, frozen))
         await self._record(HealthChange(names, self.compiled.snapshot, self.compiled.snapshot, held=after.held))
         await self._adopt(after, (), _status_keys(names, config), NO_CHANGES)
 
@@ -218,19 +232,18 @@ class Publisher:
             return {}
         return held.statuses
 
-    def _publish_everything(self, config: Config, verdicts: Verdicts, changed: Collection[str]) -> Published:
+    def _publish_everything(self, config: Config, verdicts: Verdicts, changed: Collection[str]) -> _Publication:
         compiler = self.compiler.with_other_lines(apply_custom_lines(self.table, config.lines.values()))
         current = Availability.of(config, verdicts)
-        kept = self._statuses_to_keep(config, current, changed)
-        availability = current.with_statuses(config, kept)
+        frozen = self._statuses_to_keep(config, current, changed)
+        availability = current.with_statuses(config, frozen)
         compiled = compiler.compile(config, availability)
         self.engine.publish(whole(compiled.snapshot), whole=True)
         keys = config.access_domains.keys() | self.compiled.config.access_domains.keys()
-        reevaluated = [
-            *((Address.kind, name) for name in current.addresses),
-            *((Pool.kind, name) for name in current.pools),
-        ]
-        return EngineState(compiler, availability, compiled, current, self._held_after(config, kept)), keys, reevaluated
+        reevaluated: list[Key] = [(Address.kind, name) for name in current.addresses]
+        reevaluated += [(Pool.kind, name) for name in current.pools]
+        after = EngineState(compiler, availability, compiled, current, self._held_after(config, frozen))
+        return _Publication(after, keys, reevaluated)
 
     def _publish_with_table(self, table: LineTable) -> EngineState:
         before = self.published
@@ -240,32 +253,34 @@ class Publisher:
         self.engine.publish(difference(before.compiled.snapshot, compiled.snapshot))
         return replace(before, compiler=compiler, compiled=compiled)
 
-    def _publish_differences(self, config: Config, verdicts: Verdicts, changed: Collection[str]) -> Published:
+    def _publish_differences(self, config: Config, verdicts: Verdicts, changed: Collection[str]) -> _Publication:
         before = self.published
         affected = affected_names(before.compiled.config, config)
         reevaluated = {(kind, name) for kind in (Address.kind, Pool.kind) for name in affected.get(kind, ())}
         reevaluated |= _status_keys(changed, config)
         current = before.current.with_new_documents(config, verdicts, reevaluated)
-        kept = self._statuses_to_keep(config, current, changed)
-        released = before.held.statuses.keys() - kept.keys() if before.held else ()
+        frozen = self._statuses_to_keep(config, current, changed)
+        released = before.held.statuses.keys() - frozen.keys() if before.held else ()
         keys = affected.get(AccessDomain.kind, set()) | _domains_of(released, config)
         reevaluated |= _status_keys(released, config)
-        availability = current.with_statuses(config, kept)
+        availability = current.with_statuses(config, frozen)
         compiled = before.compiler.recompile(before.compiled, config, availability, keys)
         self.engine.publish(difference(before.compiled.snapshot, compiled.snapshot))
-        after = EngineState(before.compiler, availability, compiled, current, self._held_after(config, kept))
-        return after, keys, reevaluated
+        after = EngineState(before.compiler, availability, compiled, current, self._held_after(config, frozen))
+        return _Publication(after, keys, reevaluated)
 
     def _statuses_to_keep(self, config: Config, current: Availability, changed: Iterable[str]) -> dict[str, Status]:
-        """The published statuses of addresses that the brake holds, and of those whose verdicts `changed`."""
+        """The published statuses of the addresses that the brake holds, and of the `changed` addresses."""
         published = self.published.availability.addresses
         not_yet_decided = {name: published[name] for name in changed if name in published}
         return frozen_statuses(config, current, {**not_yet_decided, **self._statuses_still_held(config)})
 
-    def _held_after(self, config: Config, kept: Mapping[str, Status]) -> Frozen | None:
+    def _held_after(self, config: Config, frozen: Mapping[str, Status]) -> Frozen | None:
         """What the brake still holds of these statuses."""
-        statuses = {name: one for name, one in kept.items() if self.held and name in self.held.statuses}
-        if not (self.held and statuses):
+        if self.held is None:
+            return None
+        statuses = {name: status for name, status in frozen.items() if name in self.held.statuses}
+        if not statuses:
             return None
         revision = min(self.held.revision, config.revision)  # a restored backup has a lower revision
         return replace(self.held, statuses=statuses, revision=revision)
@@ -277,8 +292,9 @@ class Publisher:
 
         def find() -> FirstChanges:
             changed = [key for key in keys if old.get(key) is not new.get(key)]
-            sides = (before.compiler, before.compiled), (after.compiler, after.compiled)
-            return first_answer_changes(*sides, changed, MAX_CHANGES)
+            old_answers = before.compiler, before.compiled
+            new_answers = after.compiler, after.compiled
+            return first_answer_changes(old_answers, new_answers, changed, MAX_CHANGES)
 
         return await off_loop(find, len(keys))
 
@@ -287,41 +303,40 @@ class Publisher:
         after: EngineState,
         keys: Collection[str],
         reevaluated: Collection[Key],
-        found: FirstChanges | None = None,
+        first_changes: FirstChanges | None = None,
     ) -> None:
-        """Takes over what the engine already has, and calls `notify`. Only the answers of access domains in `keys` can
-        have changed."""
-        if found is None:  # the first update is no change: there were no answers before
-            found = await self._answer_changes(after, keys) if self.compiled.config.revision else NO_CHANGES
+        """Notes the state that the engine already has, and calls `notify`. Only the answers of the access domains in
+        `keys` can have changed."""
+        if first_changes is None:
+            had_answers = bool(self.compiled.config.revision)  # the first update is not a change
+            first_changes = await self._answer_changes(after, keys) if had_answers else NO_CHANGES
         self.published = after
-        held = after.held.statuses.keys() if after.held else ()
-        changes, total = found
-        self._notify(
-            EngineUpdate(
-                time.time(),
-                after.compiled.config,
-                after.current,
-                held,
-                changes,
-                keys,
-                reevaluated,
-                total - len(changes),
-            )
+        changes, total = first_changes
+        update = EngineUpdate(
+            at=time.time(),
+            config=after.compiled.config,
+            current=after.current,
+            held=after.held.statuses.keys() if after.held else (),
+            changes=changes,
+            keys=keys,
+            reevaluated=reevaluated,
+            left_out=total - len(changes),
         )
-
-
-Published = tuple[EngineState, Collection[str], Collection[Key]]
-"""The new state, the recompiled access domains, and the addresses and pools whose status was determined again."""
+        self._notify(update)
 
 
 def _is_decisive(before: Status | None, after: Status | None) -> bool:
-    """Whether answers or their reasons can depend on this change of an address: not if it was available and still
-    is, as after its first check."""
-    return not (before and after and before.available and after.available and not (before.lines or after.lines))
+    """Whether answers or their reasons can depend on this change of an address. They cannot if it was available on all
+    lines and still is, as after its first check."""
+    return not (_is_available_everywhere(before) and _is_available_everywhere(after))
+
+
+def _is_available_everywhere(status: Status | None) -> bool:
+    return status is not None and status.available and not status.lines
 
 
 def _count_domains(addresses: Collection[str], config: Config) -> int:
-    """At most so many access domains depend on these addresses. Only estimated if there are many."""
+    """An upper bound for the number of access domains that depend on these addresses."""
     if len(addresses) > MAX_OBJECTS_IN_LOOP:
         return len(config.access_domains)
     pools = (pool for name in addresses for pool in config.pools_of_address.get(name, ()))

@@ -17,7 +17,7 @@ from trunkline.runtime.logs import QUERIES
 
 log: Any = structlog.get_logger(QUERIES)
 
-LOOK_EVERY = 1.0
+READ_INTERVAL = 1.0
 """Seconds between two reads of the samples in the engine."""
 
 
@@ -26,7 +26,7 @@ async def write_query_log(engine: Engine) -> None:
     while True:
         if samples := engine.take_samples():
             await asyncio.to_thread(_write, samples)
-        await asyncio.sleep(LOOK_EVERY)
+        await asyncio.sleep(READ_INTERVAL)
 
 
 def log_fields(sample: Sample) -> dict[str, Any]:

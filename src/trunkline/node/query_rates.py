@@ -18,12 +18,12 @@ from trunkline.snapshot.snapshot import SteeredKey
 from trunkline.snapshot.traffic import Counts, Lines
 
 WINDOW = 60.0
-"""Seconds that rates are the mean of."""
+"""Seconds over which rates are averaged."""
 
-EVERY = 10.0
+SAMPLE_INTERVAL = 10.0
 """Seconds between two samples, so that old queries leave the window in such steps."""
 
-FRESH = 2.0
+MAX_SAMPLE_AGE = 2.0
 """Seconds for which a sample is new enough for readers."""
 
 MAX_NAMES = 10_000
@@ -31,14 +31,14 @@ MAX_NAMES = 10_000
 
 
 class Counted(NamedTuple):
-    """The queries within so many seconds. `left_out` are those for access domains that are not followed."""
+    """The queries of a period of `seconds`. `left_out` is the number for access domains that are not followed."""
 
     seconds: float
     counts: Counts
     left_out: int
 
     def rate(self, queries: float) -> float:
-        """These queries per second."""
+        """The rate per second of so many queries in this period."""
         return round(queries / self.seconds, 3) if self.seconds else 0.0
 
 
@@ -55,24 +55,28 @@ class _Counters(NamedTuple):
 
 
 class QueryMeter:
-    """Only access domains with new queries are read. Thread-safe; with many of them its methods block."""
+    """Counts queries. It reads only access domains with new queries. Thread-safe; with many names its methods block."""
 
     def __init__(self, engine: Engine) -> None:
         self._engine = engine
         self._lock = Lock()
-        self._at = time.monotonic()
-        self._names: dict[SteeredKey, _Counters] = {}
-        self._total = self._others = 0
-        self._steps = deque[Counted]()
+        self._sampled_at = time.monotonic()
+        self._counters: dict[SteeredKey, _Counters] = {}
+        self._total = 0
+        self._unfollowed = 0
+        """The queries for access domains that are not followed, since the process started."""
+        self._steps: deque[Counted] = deque()
         self._sum: Counted | None = None
         self._untaken = NO_QUERIES
 
     def read(self) -> Counted:
-        """The last minute, or the time since the start."""
+        """The queries of the last minute, or since the start."""
         with self._lock:
-            if (now := time.monotonic()) - self._at >= FRESH:
+            now = time.monotonic()
+            if now - self._sampled_at >= MAX_SAMPLE_AGE:
                 self._sample(now)
-            self._sum = self._sum or _added(self._steps)
+            if self._sum is None:
+                self._sum = _added(self._steps)
             return self._sum
 
     def take(self) -> Counted:
@@ -89,45 +93,52 @@ class QueryMeter:
             self._sample(time.monotonic() if now is None else now)
 
     def _sample(self, now: float) -> None:
-        now = max(now, self._at)
-        step = self._gained(now - self._at)
-        steps = self._steps
-        self._at = now
+        now = max(now, self._sampled_at)
+        newest = self._new_queries(now - self._sampled_at)
+        self._sampled_at = now
         self._sum = None
-        self._untaken = _added([self._untaken, step])
-        steps.append(_added([steps.pop(), step]) if steps and steps[-1].seconds < EVERY else step)
-        while sum(one.seconds for one in steps) - steps[0].seconds >= WINDOW:
+        self._untaken = _added([self._untaken, newest])
+        steps = self._steps
+        if steps and steps[-1].seconds < SAMPLE_INTERVAL:
+            newest = _added([steps.pop(), newest])
+        steps.append(newest)
+        while sum(step.seconds for step in steps) - steps[0].seconds >= WINDOW:
             steps.popleft()
 
-    def _gained(self, seconds: float) -> Counted:
-        named, others = self._engine.top_names(MAX_NAMES)
-        names: dict[SteeredKey, _Counters] = {}
+    def _new_queries(self, seconds: float) -> Counted:
+        """The queries since the last sample, which was taken so many seconds ago."""
+        followed, unfollowed = self._engine.top_names(MAX_NAMES)
+        counters: dict[SteeredKey, _Counters] = {}
         counts: dict[tuple[str, Lines], Sequence[int]] = {}
-        for wire, type_, times in named:
+        for wire, type_, times in followed:
             if not times:
                 continue
-            known = self._names.get((wire, type_))
-            if known and known.total == times:
-                names[wire, type_] = known
+            before = self._counters.get((wire, type_))
+            if before and before.total == times:
+                counters[wire, type_] = before
             elif by_line := self._engine.queries_by_line_of(wire, type_):
-                key = known.key if known else f"{name_text(wire)}/{type_text(type_)}"
-                now = names[wire, type_] = _Counters(key, times, _shared((*by_line,)), (*by_line.values(),))
-                if known or not self._others:  # else it is unknown what it had before
-                    counts[key, now.lines] = _difference(known, now)
-        total = others + sum(one.times for one in named)
-        left_out = total - self._total - sum(map(sum, counts.values())) if others else 0
-        self._names = names
+                key = before.key if before else f"{name_text(wire)}/{type_text(type_)}"
+                after = _Counters(key, times, _shared(tuple(by_line)), tuple(by_line.values()))
+                counters[wire, type_] = after
+                if before or not self._unfollowed:  # otherwise its earlier count is unknown
+                    counts[key, after.lines] = _difference(before, after)
+        total = unfollowed + sum(name.times for name in followed)
+        left_out = 0
+        if unfollowed:
+            attributed = sum(sum(queries) for queries in counts.values())
+            left_out = max(total - self._total - attributed, 0)
+        self._counters = counters
         self._total = total
-        self._others = others
-        return Counted(seconds if named else 0.0, counts, max(left_out, 0))  # the time of a start does not count
+        self._unfollowed = unfollowed
+        return Counted(seconds if followed else 0.0, counts, left_out)  # the time of a start does not count
 
 
-def _difference(before: _Counters | None, now: _Counters) -> Sequence[int]:
-    """The engine counts from zero again when the lines of a name change, or it was disabled."""
-    if before is None or before.lines != now.lines:
-        return now.queries
-    gained = (*map(sub, now.queries, before.queries),)
-    return gained if min(gained) >= 0 else now.queries
+def _difference(before: _Counters | None, after: _Counters) -> Sequence[int]:
+    """The new queries by line. The engine counts from zero again when a name's lines change, or it was disabled."""
+    if before is None or before.lines != after.lines:
+        return after.queries
+    gained = tuple(map(sub, after.queries, before.queries))
+    return gained if min(gained) >= 0 else after.queries
 
 
 def _added(steps: Iterable[Counted]) -> Counted:
@@ -135,10 +146,10 @@ def _added(steps: Iterable[Counted]) -> Counted:
     counts: dict[tuple[str, Lines], Sequence[int]] = {}
     left_out = 0
     for step in steps:
-        seconds = seconds + step.seconds
-        left_out = left_out + step.left_out
+        seconds += step.seconds
+        left_out += step.left_out
         for key, queries in step.counts.items():
-            counts[key] = (*map(add, counts[key], queries),) if key in counts else queries
+            counts[key] = tuple(map(add, counts[key], queries)) if key in counts else queries
     return Counted(seconds, counts, left_out)
 
 
@@ -150,8 +161,9 @@ def _shared(lines: Lines) -> Lines:
 
 @lru_cache(2000)
 def name_text(wire: bytes) -> str:
-    """Cached, because the console asks every few seconds, and the names are nearly always the same."""
-    return dns.name.from_wire(wire, 0)[0].to_text(omit_final_dot=True)
+    """A name as text. It is cached, because the console asks for nearly the same names every few seconds."""
+    name, _ = dns.name.from_wire(wire, 0)
+    return name.to_text(omit_final_dot=True)
 
 
 @cache

@@ -22,12 +22,12 @@ from trunkline.results.checks import TaskState
 from trunkline.steering.brake import Frozen
 
 MAX_TOKENS = 1000
-"""Of more tokens only those that were used last are saved."""
+"""Tokens whose last use is saved. The most recently used ones are kept."""
 
 
 @dataclass(frozen=True, slots=True)
 class TokenUse:
-    """The time (seconds since the epoch) and the client's address; an empty one if it is not known."""
+    """The time (seconds since the epoch) and the client's address, which is empty if it is not known."""
 
     at: float
     address: str
@@ -54,7 +54,7 @@ class SavedState:
 
 
 def rows_of(state: SavedState) -> Iterator[Row]:
-    """The rows of a state. The documents come first, because a starting node looks for them there."""
+    """The rows of a state. The revision comes first, because a starting node looks for it in the first line."""
     yield "answers", "", 0, {"revision": state.revision, "table": state.table}
     yield from health_rows(state.tallies, state.reports, state.held)
     for name, use in state.token_uses.items():
@@ -66,78 +66,87 @@ def health_rows(tallies: Tallies, reports: Iterable[Report], held: Frozen | None
     yield "held", "", 0, _held(held) if held else None
     for (task, endpoint), tally in tallies.items():
         yield _tally_row({**_fields(task), "endpoint": endpoint, **_fields(tally), "reason": tally.reason.as_json()})
-    for one in reports:
-        yield _report_row({**_fields(one), "task": _fields(one.task), "reason": one.reason.as_json()})
+    for report in reports:
+        yield _report_row({**_fields(report), "task": _fields(report.task), "reason": report.reason.as_json()})
 
 
 def _tally_row(body: Mapping[str, Any]) -> Row:
-    return "tally", "/".join(str(body[name]) for name in ("address", "monitor", "port", "endpoint")), 0, body
+    key = f"{body['address']}/{body['monitor']}/{body['port']}/{body['endpoint']}"
+    return "tally", key, 0, body
 
 
 def _report_row(body: Mapping[str, Any]) -> Row:
-    return "report", "/".join(map(str, (body["place"], *body["task"].values()))), 0, body
+    key_parts = body["place"], *body["task"].values()
+    return "report", "/".join(map(str, key_parts)), 0, body
 
 
 def state_of(rows: Iterable[Row]) -> SavedState:
     """The state in these rows."""
-    found: dict[str, dict[str, Any]] = {kind: {} for kind in ("answers", "held", "tally", "report", "token_use")}
+    bodies: dict[str, dict[str, Any]] = {kind: {} for kind in ("answers", "held", "tally", "report", "token_use")}
     for kind, key, _, body in rows:
-        found[kind][key] = body
-    answers = found["answers"][""]
-    held = found["held"].get("")
+        bodies[kind][key] = body
+    answers = bodies["answers"][""]
+    held = bodies["held"].get("")
     return SavedState(
         int(answers["revision"]),
-        dict(map(_read_tally, found["tally"].values())),
-        tuple(map(_read_report, found["report"].values())),
+        dict(map(_read_tally, bodies["tally"].values())),
+        tuple(map(_read_report, bodies["report"].values())),
         _read_held(held) if held else None,
         answers["table"],
-        {name: TokenUse(float(one["at"]), str(one["address"])) for name, one in found["token_use"].items()},
+        {name: TokenUse(float(use["at"]), str(use["address"])) for name, use in bodies["token_use"].items()},
     )
 
 
-def _fields(one: Task | Tally | Report | TokenUse) -> dict[str, Any]:
-    """Like dataclasses.asdict, but ten times as fast: there may be 100,000 rows."""
-    return {name: getattr(one, name) for name in one.__slots__}
+def _fields(value: Task | Tally | Report | TokenUse) -> dict[str, Any]:
+    """The fields by name, ten times as fast as dataclasses.asdict: there may be 100,000 rows."""
+    return {name: getattr(value, name) for name in value.__slots__}
 
 
 def _read_tally(row: Mapping[str, Any]) -> tuple[tuple[Task, str], Tally]:
     task = Task(row["address"], row["monitor"], row["port"])
-    return (task, row["endpoint"]), Tally(**_known(Tally, row))
+    return (task, row["endpoint"]), Tally(**_fields_in(Tally, row))
 
 
 def _read_report(row: Mapping[str, Any]) -> Report:
-    return Report(**{**_known(Report, row), "task": Task(**row["task"])})
+    return Report(**{**_fields_in(Report, row), "task": Task(**row["task"])})
 
 
-def _known(model: type[Tally] | type[Report], row: Mapping[str, Any]) -> dict[str, Any]:
-    known = {name: row[name] for name in model.__slots__ if name in row}
-    return {**known, "state": TaskState(row["state"]), "reason": _reason(row)}
+def _fields_in(model: type[Tally] | type[Report], row: Mapping[str, Any]) -> dict[str, Any]:
+    """The fields of the model that a row has. Rows of other releases may have fewer or more."""
+    fields = {name: row[name] for name in model.__slots__ if name in row}
+    return {**fields, "state": TaskState(row["state"]), "reason": _reason(row)}
 
 
 def _held(held: Frozen) -> dict[str, Any]:
-    statuses = {name: status_json(one) for name, one in held.statuses.items()}
+    statuses = {name: status_json(status) for name, status in held.statuses.items()}
     return {"since": held.since, "reason": held.reason.as_json(), "revision": held.revision, "statuses": statuses}
 
 
-def _read_held(found: Mapping[str, Any]) -> Frozen:
-    statuses = {name: read_status(row) for name, row in found["statuses"].items()}
-    return Frozen(found["since"], _reason(found), found["revision"], statuses)
+def _read_held(body: Mapping[str, Any]) -> Frozen:
+    statuses = {name: read_status(row) for name, row in body["statuses"].items()}
+    return Frozen(body["since"], _reason(body), body["revision"], statuses)
 
 
 def status_json(status: Status) -> dict[str, Any]:
     """A status as it is saved and logged."""
-    found = {"health": str(status.health), "available": status.available, "reason": status.reason.as_json()}
-    return found | ({"lines": {line: status_json(one) for line, one in status.lines}} if status.lines else {})
+    body: dict[str, Any] = {
+        "health": str(status.health),
+        "available": status.available,
+        "reason": status.reason.as_json(),
+    }
+    if status.lines:
+        body["lines"] = {line: status_json(on_line) for line, on_line in status.lines}
+    return body
 
 
 def read_status(row: Mapping[str, Any]) -> Status:
     """The status that was saved or logged."""
-    lines = tuple((line, read_status(one)) for line, one in row.get("lines", {}).items())
+    lines = tuple((line, read_status(on_line)) for line, on_line in row.get("lines", {}).items())
     return Status(Health(row["health"]), bool(row["available"]), _reason(row), lines)
 
 
 def _reason(row: Mapping[str, Any]) -> Reason:
-    """Version 0.1.0 saved some reasons only as sentences."""
+    """The reason in a row. Version 0.1.0 saved some reasons only as sentences."""
     return read_reason(row.get("reason"), row.get("detail") or row.get("because", ""))
 
 
@@ -147,27 +156,28 @@ RELEASED = ("health.json", "health_changes.jsonl", "token_uses.json")
 
 def read_released(folder: Path) -> tuple[list[Row], bool]:
     """The state that version 0.1.0 saved, and whether the snapshot includes the last changes of health."""
-    saved, changes, uses = (folder / name for name in RELEASED)
-    state = json.loads(saved.read_bytes())
-    lines: list[dict[str, Any]] = []
-    if changes.exists():
+    state_path, changes_path, uses_path = (folder / name for name in RELEASED)
+    state = json.loads(state_path.read_bytes())
+    changes: list[dict[str, Any]] = []
+    if changes_path.exists():
+        *complete_lines, _ = changes_path.read_bytes().split(b"\n")
         with suppress(ValueError):
-            lines = [*map(json.loads, changes.read_bytes().split(b"\n")[:-1])]
-    later = [one for one in lines if one.get("number", 0) > state.get("changes", inf)]
+            changes = [json.loads(line) for line in complete_lines]
+    later_changes = [change for change in changes if change.get("number", 0) > state.get("changes", inf)]
     rows: list[Row] = [("answers", "", 0, {"revision": state["revision"], "table": state.get("table", EMBEDDED)})]
-    for part in (state, *later):
-        held = part.get("held")
+    for part in (state, *later_changes):
         rows += map(_tally_row, part.get("tallies", ()))
         rows += map(_report_row, part.get("words", ()))
-        rows.append(
-            ("held", "", 0, held and {**held, "reason": part.get("held_reason"), "statuses": held["standings"]})
-        )
-    if uses.exists():
+        held = part.get("held")
+        if held:
+            held = {**held, "reason": part.get("held_reason"), "statuses": held["standings"]}
+        rows.append(("held", "", 0, held))
+    if uses_path.exists():
         with suppress(ValueError):
-            known = json.loads(uses.read_bytes())
-            rows += (("token_use", name, 0, {"at": at, "address": address}) for name, (at, address) in known.items())
-    answered = {one.get("answered") for one in lines}
-    return rows, all(one["number"] in answered for one in later)
+            uses = json.loads(uses_path.read_bytes())
+            rows += (("token_use", name, 0, {"at": at, "address": address}) for name, (at, address) in uses.items())
+    in_snapshot = {change.get("answered") for change in changes}
+    return rows, all(change["number"] in in_snapshot for change in later_changes)
 
 
 class TokenUses:
@@ -179,7 +189,8 @@ class TokenUses:
     @property
     def saved(self) -> Mapping[str, TokenUse]:
         """What to save; may be called from another thread."""
-        return dict([*self._uses.copy().items()][-MAX_TOKENS:])
+        uses = list(self._uses.copy().items())
+        return dict(uses[-MAX_TOKENS:])
 
     def load(self, saved: Mapping[str, TokenUse]) -> None:
         """Adds the uses from before this start."""
@@ -191,6 +202,6 @@ class TokenUses:
         self._uses[name] = TokenUse(time.time(), address)
 
     def last(self, name: str, created: float) -> TokenUse | None:
-        """The last use of the token that was created then; None if there is none, or only of an earlier namesake."""
+        """The last use of the token that was `created` at that time. An earlier token of that name does not count."""
         use = self._uses.get(name)
         return use if use and use.at >= created else None

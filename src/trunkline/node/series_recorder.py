@@ -20,7 +20,7 @@ from trunkline.engine import Engine
 from trunkline.health.recent import CheckCounts, Recent
 from trunkline.node.journal import write_whole
 from trunkline.node.publisher import EngineState
-from trunkline.node.query_rates import EVERY, QueryMeter, name_text, type_text
+from trunkline.node.query_rates import SAMPLE_INTERVAL, QueryMeter, name_text, type_text
 from trunkline.node.series import MAX_SERIES, STEP, SeriesTable, Sums
 from trunkline.results.answers import DomainQueries, Traffic
 from trunkline.results.series import DEFAULT_RANGE, RANGES, SeriesKind
@@ -83,7 +83,7 @@ class SeriesRecorder:
     async def run_meter(self) -> None:
         """Samples the queries by access domain and line until cancelled."""
         while True:
-            await asyncio.sleep(EVERY)
+            await asyncio.sleep(SAMPLE_INTERVAL)
             await asyncio.to_thread(self.meter.sample)
 
     def load(self) -> None:

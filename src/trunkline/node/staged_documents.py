@@ -13,7 +13,7 @@ import time
 from collections import deque
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, replace
-from typing import Protocol
+from typing import NamedTuple, Protocol
 
 from trunkline.documents.config import Config, Key, differences
 from trunkline.documents.staged import applies_later, delayed, is_staged, staged_changes, with_urgent_changes
@@ -29,7 +29,7 @@ MAX_URGENT = 1000
 
 @dataclass(frozen=True, slots=True)
 class WaitingRevision:
-    """Documents that wait since that time (monotonic clock).
+    """Documents that have been waiting `since` a time of the monotonic clock.
 
     `first` is the revision that began to wait. Later ones up to `config.revision` only changed overrides and the like.
     `skipped` are the first nodes that were unreachable before it was written.
@@ -45,19 +45,26 @@ class WaitingRevision:
         return self.first <= revision <= self.config.revision
 
 
+class _WaitingTable(NamedTuple):
+    """A line table that has been waiting `since` a time of the monotonic clock."""
+
+    since: float
+    reason: Reason
+
+
 class FirstNodes(Protocol):
     """The nodes that apply new documents first; implemented by replication.rollout.Rollout."""
 
     def unreachable(self, at: float) -> frozenset[str]:
-        """Those that have been unreachable since that time, in seconds since the epoch."""
+        """The first nodes that have been unreachable since that time, in seconds since the epoch."""
         ...
 
     def missed(self, revision: int) -> frozenset[str]:
-        """Those that cannot be reached now, and became unreachable before they had that revision."""
+        """The first nodes that are unreachable now, and became so before they had that revision."""
         ...
 
     async def announce(self, revision: int) -> None:
-        """Called on one of them before it uses a revision: the others must know that it had it, if it fails then."""
+        """Called on a first node before it uses a revision: if it fails then, the others must know that it had it."""
         ...
 
     def choose(self, waiting: Sequence[WaitingRevision]) -> WaitingRevision | Reason:
@@ -75,14 +82,14 @@ class StagedDocuments:
         self.config = Config()
         self.has_documents = False
         self._reason: Reason | None = None
-        self._table: tuple[float, Reason] | None = None
+        self._table: _WaitingTable | None = None
         self.first_nodes: FirstNodes | None = None
         self._node = node
         self._clock = clock
         self._newest = Config()
-        self._waiting = deque[WaitingRevision](maxlen=MAX_WAITING)
+        self._waiting: deque[WaitingRevision] = deque(maxlen=MAX_WAITING)
         self._waits_since = 0.0
-        self._urgent = deque[int](maxlen=MAX_URGENT)
+        self._urgent: deque[int] = deque(maxlen=MAX_URGENT)
 
     @property
     def waits(self) -> bool:
@@ -92,13 +99,14 @@ class StagedDocuments:
     @property
     def reason(self) -> Reason | None:
         """Why newer documents or a line table wait; None if none do."""
-        return self._joined(self._reason, self._table[1] if self._table else None)
+        return _joined(self._reason, self._table.reason if self._table else None)
 
     @property
     def reason_with_remedy(self) -> Reason | None:
-        """The same, with a remedy for operators."""
-        held = Reason("revision_held", cause=self._reason) if self._reason else None
-        return self._joined(held, Reason("table_held", cause=self._table[1]) if self._table else None)
+        """Why newer documents or a line table wait, with a remedy for operators."""
+        revision_held = Reason("revision_held", cause=self._reason) if self._reason else None
+        table_held = Reason("table_held", cause=self._table.reason) if self._table else None
+        return _joined(revision_held, table_held)
 
     @property
     def is_newest_late(self) -> bool:
@@ -107,14 +115,14 @@ class StagedDocuments:
 
     @property
     def is_late(self) -> bool:
-        """Whether documents have waited for longer than that without any new revision being applied, or the line table
-        has."""
+        """Whether no new revision has been applied for longer than `settings.rollout.wait` although documents wait, or
+        the line table has waited so long."""
         return (self.waits and self._is_over(self._waits_since)) or self._is_table_late
 
     def note_table(self, reason: Reason | None, *, is_new: bool) -> None:
         """Sets why the last selected line table waits, or None. `is_new`: it is another table than in the last call."""
-        since = self._table[0] if self._table and not is_new else self._clock()
-        self._table = (since, reason) if reason else None
+        since = self._table.since if self._table and not is_new else self._clock()
+        self._table = _WaitingTable(since, reason) if reason else None
 
     def begin(self, config: Config) -> None:
         """Begins with the documents that an earlier process answered with."""
@@ -153,14 +161,14 @@ class StagedDocuments:
         if not self.has_documents:  # without earlier documents, do not wait for unreachable nodes
             self._waiting.append(replace(self._waiting.pop(), skipped=self.first_nodes.unreachable(time.time())))
         self._waiting = deque(map(self._without_missing, self._waiting), MAX_WAITING)
-        found = self.first_nodes.choose(tuple(self._waiting))
-        if isinstance(found, Reason):
-            self._reason = found
+        chosen = self.first_nodes.choose(tuple(self._waiting))
+        if isinstance(chosen, Reason):
+            self._reason = chosen
             return False
-        while self._waiting.popleft() is not found:
+        while self._waiting.popleft() is not chosen:
             pass
         if self._waiting:
-            self.begin(with_urgent_changes(found.config, self._newest))
+            self.begin(with_urgent_changes(chosen.config, self._newest))
             self._waits_since = self._clock()
         else:
             self._adopt(self._newest)
@@ -179,7 +187,7 @@ class StagedDocuments:
         return self.waits and self.config.revision < revision <= self._newest.revision and not self.is_urgent(revision)
 
     def delayed(self, keys: Collection[Key]) -> set[Key]:
-        """The active members and last good addresses, of these, that this node must not write yet.
+        """The keys, among these, of the active members and last good addresses that this node must not write yet.
 
         It would determine them from old documents, while other nodes already use the newest ones.
         """
@@ -203,11 +211,13 @@ class StagedDocuments:
         if not self._waiting:
             self._waits_since = now
         skipped = self.first_nodes.unreachable(written) if self.first_nodes else frozenset()
-        self._waiting.append(self._skipping(WaitingRevision(newest.revision, newest, now, frozenset()), skipped))
+        waiting = WaitingRevision(newest.revision, newest, now, skipped=frozenset())
+        self._waiting.append(self._skipping(waiting, skipped))
 
     def _without_missing(self, revision: WaitingRevision) -> WaitingRevision:
-        """It may take some time until a node is known to be unreachable."""
-        return self._skipping(revision, self.first_nodes.missed(revision.first) if self.first_nodes else frozenset())
+        """Skips the first nodes that missed the revision. A node is known to be unreachable only after a while."""
+        missed = self.first_nodes.missed(revision.first) if self.first_nodes else frozenset()
+        return self._skipping(revision, missed)
 
     def _skipping(self, revision: WaitingRevision, names: frozenset[str]) -> WaitingRevision:
         if names <= revision.skipped:
@@ -224,11 +234,12 @@ class StagedDocuments:
 
     @property
     def _is_table_late(self) -> bool:
-        return self._table is not None and self._is_over(self._table[0])
-
-    def _joined(self, *reasons: Reason | None) -> Reason | None:
-        found = [one for one in reasons if one]
-        return several(found) if found else None
+        return self._table is not None and self._is_over(self._table.since)
 
     def _is_over(self, since: float) -> bool:
         return self._clock() - since >= self._newest.settings.rollout.wait
+
+
+def _joined(*reasons: Reason | None) -> Reason | None:
+    present = [reason for reason in reasons if reason]
+    return several(present) if present else None

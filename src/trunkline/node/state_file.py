@@ -41,7 +41,7 @@ RETRY_DELAY = 10.0
 RECORD_TIMEOUT = 0.2
 """Maximum seconds that a failover waits until it is recorded, so that a hanging disk does not delay it."""
 
-MAX_WAITING = 10
+MAX_WAITING_RECORDS = 10
 """Maximum number of records that wait for a hanging disk, because each keeps a snapshot in memory."""
 
 PROBLEM = "state_file"
@@ -51,20 +51,20 @@ STATE = "state.jsonl"
 changes of health in it."""
 
 
-MOST = 0.5
+MAX_CHANGES_SHARE = 0.5
 """Maximum size of all changes relative to the whole snapshot. Above it the snapshot is written whole again."""
 
-MAX_ADDED = 1000
+MAX_ADDED_NAMES = 1000
 """Maximum number of steered names in a change that is written by `add`, because a failover waits for this."""
 
-Mark = tuple[int, int, int]
+FileMark = tuple[int, int, int]
 """Inode, size and modification time: they show whether another process has written to the file."""
 
 
 @dataclass(frozen=True, slots=True)
 class HealthChange:
-    """Changed verdicts on these addresses, recorded before they are published. If the brake holds the change, both
-    snapshots are the same; see `held`."""
+    """Changed verdicts on the addresses `names`, recorded before they are published. If the brake holds the change,
+    both snapshots are the same, and `held` says what it holds."""
 
     names: Collection[str]
     before: Snapshot
@@ -100,7 +100,7 @@ class StateFile:
         self._problems = problems or Problems()
         self._one_at_a_time = threading.Lock()
         self._recorder = ThreadPoolExecutor(1, thread_name_prefix="state")
-        self._waiting = deque[asyncio.Future[None]](maxlen=MAX_WAITING)
+        self._waiting: deque[asyncio.Future[None]] = deque(maxlen=MAX_WAITING_RECORDS)
 
     def load(self, engine: Engine, *, is_loaded: bool = False) -> None:
         """Loads the last snapshot into the engine, unless `is_loaded`, and reads the state.
@@ -120,7 +120,7 @@ class StateFile:
 
     async def record(self, change: HealthChange, tallies: Tallies, reports: tuple[Report, ...]) -> None:
         """Records a change of health. Called before it is published."""
-        if len(self._waiting) == MAX_WAITING and not self._waiting[0].done():
+        if len(self._waiting) == MAX_WAITING_RECORDS and not self._waiting[0].done():
             return
         recording = asyncio.get_running_loop().run_in_executor(self._recorder, self._record, change, tallies, reports)
         self._waiting.append(recording)
@@ -135,10 +135,10 @@ class StateFile:
             self._journal.append(health_rows(tallies, reports, change.held), end=False, sync=False)
             if self._one_at_a_time.acquire(timeout=RECORD_TIMEOUT / 4):
                 try:
-                    answered = self._file.add(change.before, change.after)
+                    is_in_snapshot = self._file.add(change.before, change.after)
                 finally:
                     self._one_at_a_time.release()
-                if answered:
+                if is_in_snapshot:
                     self._journal.append((), end=True, sync=False)
         except OSError as error:
             log.error(f"a change of health cannot be saved beside {self._file.path}: {error.strerror}")
@@ -164,7 +164,8 @@ class StateFile:
                 await asyncio.sleep(RETRY_DELAY)
                 continue
             self._problems.clear(PROBLEM)
-            shorter, longer = sorted((MIN_DELAY, (time.monotonic() - began) / MAX_SHARE))
+            cpu_pause = (time.monotonic() - began) / MAX_SHARE
+            shorter, longer = sorted((MIN_DELAY, cpu_pause))
             await asyncio.sleep(shorter)
             await is_set_within(self.urgent, longer - shorter)
             await is_set_within(self.due, MAX_DELAY)
@@ -185,7 +186,8 @@ class StateFile:
             with self._one_at_a_time:
                 if always or self._may_write():
                     self._journal.begin()
-                    save(self._file, self._journal, *self._current())
+                    snapshot, state = self._current()
+                    save(self._file, self._journal, snapshot, state)
         except OSError as error:
             return Reason("state_not_saved", path=str(self._file.path), error=str(error.strerror))
         return None
@@ -206,12 +208,12 @@ def load_state(journal: Journal) -> tuple[SavedState | None, bool]:
     """
     rows: Iterable[Row]
     try:
-        if journal.path.with_name(RELEASED[0]).exists():  # that version was the last to run here
+        if journal.path.with_name(RELEASED[0]).exists():  # version 0.1.0 was the last to run in this folder
             rows, is_current = read_released(journal.path.parent)
         else:
-            found, answered = journal.read()
-            rows = found.values()
-            is_current = answered is True
+            rows_by_key, last_line = journal.read()
+            rows = rows_by_key.values()
+            is_current = last_line is True
         return state_of(rows), is_current
     except FileNotFoundError:
         return None, True
@@ -230,58 +232,70 @@ class SnapshotFile:
 
     def __init__(self, path: Path) -> None:
         self.path = path
-        self._holds: Snapshot | None = None
-        self._left: Mark | None = None
-        self._whole = 0
+        self._snapshot: Snapshot | None = None
+        """What the file contains; None if that is unknown."""
+        self._last_mark: FileMark | None = None
+        """The mark of the file after the last write of this object."""
+        self._whole_size = 0
+        """The size of the file when it was last written whole."""
 
     def add(self, before: Snapshot, after: Snapshot) -> bool:
         """Appends the change between two snapshots, without fsync.
 
         Returns False if the file has neither of them or the change is large. The next `keep` writes it then.
         """
-        is_known = self._holds is after or (self._holds is before and after.steps)  # a large change has no steps
-        change = self._change_to(after, MAX_ADDED) if is_known else None
+        is_small_step = self._snapshot is before and bool(after.steps)  # a large change has no steps
+        if not (is_small_step or self._snapshot is after):
+            return False
+        change = self._change_to(after, MAX_ADDED_NAMES)
         if change is None:
             return False
         self._append(after, change, sync=False)
         return True
 
     def keep(self, snapshot: Snapshot) -> None:
-        """Writes a snapshot with fsync. If this raises OSError, the file still has the one before."""
-        change = self._change_to(snapshot, max(MAX_ADDED, int(MOST * len(snapshot.steered))))
+        """Writes a snapshot with fsync. If this raises OSError, the file still has the previous snapshot."""
+        max_names = max(MAX_ADDED_NAMES, int(MAX_CHANGES_SHARE * len(snapshot.steered)))
+        change = self._change_to(snapshot, max_names)
         if change is not None:
             self._append(snapshot, change, sync=True)
             return
-        self._holds = None
-        found = encode(whole(snapshot))
-        write_whole(self.path, found)
-        self._holds, self._left, self._whole = snapshot, self._mark(), len(found)
+        self._snapshot = None
+        encoded = encode(whole(snapshot))
+        write_whole(self.path, encoded)
+        self._last_mark = self._mark()
+        self._snapshot = snapshot
+        self._whole_size = len(encoded)
 
     def _append(self, snapshot: Snapshot, change: bytes, *, sync: bool) -> None:
-        self._holds = None  # unknown until the write has succeeded
+        self._snapshot = None  # unknown until the write has succeeded
         append(self.path, change, sync=sync)
-        self._holds, self._left = snapshot, self._mark()
+        self._last_mark = self._mark()
+        self._snapshot = snapshot
 
-    def _change_to(self, snapshot: Snapshot, most: int) -> bytes | None:
-        """The encoded change from the snapshot in the file, empty if that is the same. None if the whole snapshot has
-        to be written: more than `most` names differ, or others have written the file."""
-        holds = self._holds
+    def _change_to(self, snapshot: Snapshot, max_names: int) -> bytes | None:
+        """The encoded change from the snapshot in the file, empty if they are the same. None if the whole snapshot has
+        to be written: more than `max_names` names differ, or others have written the file."""
+        saved = self._snapshot
         mark = self._mark()
-        if holds is None or mark is None or mark != self._left or holds.client_classes is not snapshot.client_classes:
+        if saved is None or mark is None or mark != self._last_mark:
             return None
-        if holds is snapshot:
+        if saved.client_classes is not snapshot.client_classes:
+            return None
+        if saved is snapshot:
             return b""
-        found = difference(holds, snapshot)
-        if len(found.steered) > most:
+        change = difference(saved, snapshot)
+        if len(change.steered) > max_names:
             return None
-        change = append_frame(encode(found))
-        (_, size, _) = mark
-        return change if size + len(change) <= (1 + MOST) * self._whole else None
+        frame = append_frame(encode(change))
+        _, size, _ = mark
+        max_size = (1 + MAX_CHANGES_SHARE) * self._whole_size
+        return frame if size + len(frame) <= max_size else None
 
-    def _mark(self) -> Mark | None:
+    def _mark(self) -> FileMark | None:
         """The current mark of the file; None if it does not exist."""
         try:
-            found = self.path.stat()
+            status = self.path.stat()
         except FileNotFoundError:
             return None
-        return found.st_ino, found.st_size, found.st_mtime_ns
+        return status.st_ino, status.st_size, status.st_mtime_ns

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
-from typing import cast
+from typing import NamedTuple, cast
 
 from trunkline.documents.config import Config
 from trunkline.documents.index import names_by_kind
@@ -31,8 +31,8 @@ class StatusTracker:
 
     def __init__(self) -> None:
         self.newest: Statuses = {}
-        self._judged = Availability()
-        self._held = frozenset[str]()
+        self._availability = Availability()
+        self._held: frozenset[str] = frozenset()
         self._not_compared: set[SubjectKey] | None = set()
         """Subjects whose earlier status is only in the log; None after the log was read."""
 
@@ -43,14 +43,17 @@ class StatusTracker:
 
     def take(self, update: EngineUpdate) -> tuple[Statuses, list[StatusChange]]:
         """Returns the statuses that this update changed, and the changes that can cause alerts."""
-        changed = changed_since(self._judged, self._held, update)
-        self._judged = update.current
+        changed = changed_since(self._availability, self._held, update)
+        self._availability = update.current
         self._held = frozenset(update.held)
         for kind, name in update.reevaluated:
             if (kind, name) not in update.config.documents:
                 self.newest.pop((cast(Subject, kind), name), None)
         _log_statuses(changed, self.newest, update.config)
-        events = [change for subject, status in changed.items() if (change := self._change(subject, status))]
+        events = []
+        for subject, status in changed.items():
+            if change := self._change(subject, status):
+                events.append(change)
         self.newest |= changed
         return changed, events
 
@@ -59,22 +62,27 @@ class StatusTracker:
         if self._not_compared is not None and (before is None or before.because == UNKNOWN.detail):
             self._not_compared.add(subject)
             return None
-        event = alert_event(subject[0], before, status)
+        kind, _ = subject
+        event = alert_event(kind, before, status)
         if event and self._not_compared:
             self._not_compared.discard(subject)
         return StatusChange(event, subject, status, before) if event else None
 
     def missed(self, logged: Statuses) -> list[StatusChange]:
         """The changes between the last entry of the log and the start of this process, if they are still true."""
-        found = []
+        changes = []
         for subject in sorted(self._not_compared or ()):
             status = self.newest.get(subject)
-            if status and (event := alert_event(subject[0], logged.get(subject), status)):
-                found.append(StatusChange(event, subject, status, logged.get(subject)))
-        return found
+            if status is None:
+                continue
+            kind, _ = subject
+            before = logged.get(subject)
+            if event := alert_event(kind, before, status):
+                changes.append(StatusChange(event, subject, status, before))
+        return changes
 
     def log_was_read(self, logged: Statuses) -> None:
-        """Called with the last statuses in the log. It is not needed after this."""
+        """Called with the last statuses in the log. The tracker does not need the log after this."""
         if self._not_compared is not None:
             self._not_compared = None
             self.newest = logged | self.newest
@@ -125,40 +133,60 @@ def worth_logging(before: StatusRecord | None, now: StatusRecord) -> bool:
         return True
     if before.reason.codes.isdisjoint(CANNOT_CHECK) != now.reason.codes.isdisjoint(CANNOT_CHECK):
         return True
-    return before.because == UNKNOWN.detail != now.because
+    return before.because == UNKNOWN.detail and now.because != UNKNOWN.detail
 
 
 def not_logged(statuses: Statuses, logged: Mapping[SubjectKey, StatusRecord]) -> Statuses:
     """The statuses to log. `logged` are the last statuses in the log."""
-    return {subject: one for subject, one in statuses.items() if worth_logging(logged.get(subject), one)}
+    return {subject: status for subject, status in statuses.items() if worth_logging(logged.get(subject), status)}
 
 
 def _log_statuses(changed: Statuses, before: Mapping[SubjectKey, StatusRecord], config: Config) -> None:
     """Logs what became available or unavailable, and what is new and not available."""
     for kind, plural in (("address", "addresses"), ("pool", "pools")):
-        found = [
-            (name, was, now)
-            for (subject, name), now in changed.items()
-            if subject == kind and _reach(now) != _reach(was := before.get((subject, name)))
-        ]
-        for name, was, now in found[:MAX_LINES]:
-            where = f" ({config.addresses[name].endpoint})" if kind == "address" else ""
-            was_known = was is not None and was.because != UNKNOWN.detail
-            state = "is available again" if now.available else f"is {'no longer' if was_known else 'not'} available"
-            text = f"is {now.because}" if now.status.is_split else f"{state}: {now.because}"
-            (log.info if _reach(now) == _reach(None) else log.warning)(f"{kind} {name}{where} {text}")
-        if rest := found[MAX_LINES:]:
-            out = sum(not now.available for _, _, now in rest)
-            log.warning(f"and of {len(rest)} more {plural} {out} are not available, the others are again")
+        flipped = []
+        for subject, now in changed.items():
+            subject_kind, name = subject
+            if subject_kind == kind and _reach(now) != _reach(before.get(subject)):
+                flipped.append((name, before.get(subject), now))
+        for name, previous, now in flipped[:MAX_LINES]:
+            endpoint = f" ({config.addresses[name].endpoint})" if kind == "address" else ""
+            write = log.info if _reach(now) == _EVERYWHERE else log.warning
+            write(f"{kind} {name}{endpoint} {_describe(previous, now)}")
+        if rest := flipped[MAX_LINES:]:
+            unavailable = [name for name, _, now in rest if not now.available]
+            log.warning(f"and of {len(rest)} more {plural} {len(unavailable)} are not available, the others are again")
 
 
-def _reach(status: StatusRecord | None) -> tuple[bool, tuple[str, ...]]:
-    """Whether it is available, and the lines for which it is not. What is unknown is available."""
+def _describe(previous: StatusRecord | None, now: StatusRecord) -> str:
+    """The new status, as the rest of a sentence about its subject."""
+    if now.status.is_split:
+        return f"is {now.because}"
+    if now.available:
+        return f"is available again: {now.because}"
+    if previous is None or previous.because == UNKNOWN.detail:
+        return f"is not available: {now.because}"
+    return f"is no longer available: {now.because}"
+
+
+class _Reach(NamedTuple):
+    """Whether an address or pool is available, and the lines on which it is not."""
+
+    available: bool
+    down_lines: tuple[str, ...] = ()
+
+
+_EVERYWHERE = _Reach(available=True)
+_NOWHERE = _Reach(available=False)
+
+
+def _reach(status: StatusRecord | None) -> _Reach:
+    """Where a subject with this status is available. One without a status is available everywhere."""
     if status is None:
-        return True, ()
+        return _EVERYWHERE
     if status.lines and status.status.is_split:
-        return status.available, status.down_lines
-    return status.available, ()
+        return _Reach(status.available, status.down_lines)
+    return _EVERYWHERE if status.available else _NOWHERE
 
 
 def log_answers(changes: Sequence[AnswerChange], others: int) -> None:
@@ -168,5 +196,6 @@ def log_answers(changes: Sequence[AnswerChange], others: int) -> None:
         now = f"now get {', '.join(change.after)}" if change.after else "are no longer steered"
         before = ", ".join(change.before) or "not steered"
         log.info(f"{change.access_domain}: {line} {now}, until now {before}: {change.because}")
-    if more := len(changes[MAX_LINES:]) + others:
+    more = len(changes[MAX_LINES:]) + others
+    if more:
         log.info(f"and {more} more lines of access domains are answered otherwise")

@@ -9,6 +9,9 @@ def machine_addresses() -> list[IPv4Address | IPv6Address]:
     """The addresses of all interfaces, each once, without link-local ones."""
     import ifaddr  # slow to import
 
-    listed = (one.ip for adapter in ifaddr.get_adapters() for one in adapter.ips)
-    found = (ip_address(one if isinstance(one, str) else one[0]) for one in listed)
-    return [one for one in dict.fromkeys(found) if not one.is_link_local]
+    addresses = []
+    for adapter in ifaddr.get_adapters():
+        for entry in adapter.ips:
+            text = entry.ip if isinstance(entry.ip, str) else entry.ip[0]  # IPv6 comes with flow info and scope
+            addresses.append(ip_address(text))
+    return [address for address in dict.fromkeys(addresses) if not address.is_link_local]

@@ -1,7 +1,7 @@
 """Where this process connects: permitted networks, and URLs on this machine, to which tokens may be sent without
 encryption.
 
-Everybody who may write a monitor or a contact group chooses what this machine connects to. So the networks are start
+Every user who may write a monitor or a contact group chooses what this machine connects to. So the networks are start
 options of the process, not documents. The metadata services of clouds, which give credentials to any program on the
 machine, are denied by default.
 """
@@ -38,8 +38,10 @@ _NAT64 = ip_network("64:ff9b::/96")
 
 
 def read_networks(text: str) -> tuple[Network, ...]:
-    """The networks of a group, or the one in a text such as 10.0.0.0/8. Raises ValueError."""
-    return tuple(ip_network(one, strict=False) for one in GROUPS.get(text.strip().lower(), (text.strip(),)))
+    """The networks of a group, or the single network in a text such as 10.0.0.0/8. Raises ValueError."""
+    text = text.strip()
+    networks = GROUPS.get(text.lower(), (text,))
+    return tuple(ip_network(network, strict=False) for network in networks)
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,25 +55,33 @@ class Destinations:
     denied: tuple[Network, ...] = ()
 
     def network_that_denies(self, address: str) -> Network | None:
-        """The network because of which nobody may connect to that IP address; None if it is allowed."""
+        """The network that forbids connections to that IP address; None if they are allowed."""
         return _network_that_denies(self, address)
 
 
 DEFAULT = Destinations()
-"""Without any start option."""
+"""The rules of a process without start options."""
 
 
 @lru_cache(65_536)
 def _network_that_denies(destinations: Destinations, address: str) -> Network | None:
-    return next(filter(None, (_denial(destinations, form) for form in _forms(ip_address(address)))), None)
+    for form in _forms(ip_address(address)):
+        if network := _denial(destinations, form):
+            return network
+    return None
 
 
 def _denial(destinations: Destinations, address: IPv4Address | IPv6Address) -> Network | None:
-    """Even ranks deny; the higher one decides if the same network is there twice."""
-    ranked = enumerate((_DENIED_NETWORKS, destinations.allowed, destinations.denied))
-    matching = [(one.prefixlen, rank, one) for rank, networks in ranked for one in networks if address in one]
-    _, rank, network = max(matching, key=lambda one: one[:2], default=(0, 1, None))
-    return network if rank % 2 == 0 else None
+    """The smallest network that contains the address, if it is denied. Of equal networks, the later rule decides."""
+    rules = (_DENIED_NETWORKS, True), (destinations.allowed, False), (destinations.denied, True)
+    longest_prefix = 0
+    denial = None
+    for networks, denies in rules:
+        for network in networks:
+            if address in network and network.prefixlen >= longest_prefix:
+                longest_prefix = network.prefixlen
+                denial = network if denies else None
+    return denial
 
 
 def _forms(address: IPv4Address | IPv6Address) -> Iterable[IPv4Address | IPv6Address]:
@@ -101,16 +111,18 @@ def shown_url(url: str) -> str:
     """The URL for messages: without a user name, a password and a query, which may be secret."""
     if "@" not in url and "?" not in url:
         return url
-    scheme, separator, rest = re.split("[?#]", url, maxsplit=1)[0].rpartition("://")
-    return f"{scheme}{separator}{rest.rpartition('@')[2]}"
+    without_query = re.split("[?#]", url, maxsplit=1)[0]
+    scheme, separator, rest = without_query.rpartition("://")
+    _, _, without_user = rest.rpartition("@")
+    return f"{scheme}{separator}{without_user}"
 
 
 def plain_http_warning(urls: Iterable[str]) -> str:
-    """A warning of the URLs with plain HTTP that lead to other machines; empty if there are none."""
-    found = [shown_url(url) for url in urls if url.lower().startswith("http://") and not is_local(url)]
-    if not found:
+    """A warning about the URLs with plain HTTP that lead to other machines; empty if there are none."""
+    unencrypted = [shown_url(url) for url in urls if url.lower().startswith("http://") and not is_local(url)]
+    if not unencrypted:
         return ""
     return (
-        f"tokens are sent to {', '.join(found)} without encryption: use https://, or give --insecure to accept it; "
-        "a future version will refuse it without that option"
+        f"tokens are sent to {', '.join(unencrypted)} without encryption: use https://, or give --insecure to accept "
+        "it; a future version will refuse it without that option"
     )

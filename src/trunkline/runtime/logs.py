@@ -1,5 +1,4 @@
-"""Sets up logging, as lines of text or JSON on standard error, and limits lines that anybody in the network can
-cause."""
+"""Sets up logging, as lines of text or JSON on standard error, and limits the lines that any client can cause."""
 
 from __future__ import annotations
 
@@ -24,29 +23,33 @@ log: Any = structlog.get_logger("trunkline")
 _BREAKS_A_LINE = re.compile(r"[\x00-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069]")
 """Control characters, and those that end a line or reverse the text direction."""
 
-WRITE_TIMEOUT = 200
+WRITE_TIMEOUT_MS = 200
 """Milliseconds for which writing a line may block this process."""
 
-PIECE = 1000
+MAX_WRITE_SIZE = 1000
 """Number of characters that can be written without blocking when standard error is ready."""
 
 QUERIES = "trunkline.queries"
 """The logger of the query log. Its lines are always JSON, and contain its name."""
 
-INTERVAL, MAX_LINES = 600.0, 100
-"""In so many seconds the same line is logged once, and at most so many in all."""
+LIMIT_INTERVAL = 600.0
+"""Seconds in which `LogLimit` allows the same line once."""
+
+MAX_LINES = 100
+"""Different lines that `LogLimit` allows in each interval."""
 
 
 def set_up_logs(form: str) -> None:
     """Configures structlog, and sends it what Python and libraries would print. `form` is "text" or "json"."""
     stamp = structlog.processors.MaybeTimeStamper(fmt="iso", utc=True)
-    for_machines: Processor = structlog.processors.JSONRenderer(ensure_ascii=False)
-    for_people: Processor = structlog.dev.ConsoleRenderer(colors=sys.stderr.isatty(), pad_event_to=0)
+    as_json: Processor = structlog.processors.JSONRenderer(ensure_ascii=False)
+    as_text: Processor = structlog.dev.ConsoleRenderer(colors=sys.stderr.isatty(), pad_event_to=0)
+    in_chosen_form = as_json if form == "json" else as_text
 
-    def last(logger: WrappedLogger, method: str, event: EventDict) -> Any:
-        if logger.name != QUERIES:
-            return (for_machines if form == "json" else for_people)(logger, method, event)
-        return for_machines(logger, method, {"logger": QUERIES, **event})
+    def render(logger: WrappedLogger, method: str, event: EventDict) -> Any:
+        if logger.name == QUERIES:
+            return as_json(logger, method, {"logger": QUERIES, **event})
+        return in_chosen_form(logger, method, event)
 
     structlog.configure(
         processors=[
@@ -54,7 +57,7 @@ def set_up_logs(form: str) -> None:
             _on_one_line,
             stamp,
             structlog.processors.format_exc_info,
-            last,
+            render,
         ],
         logger_factory=_StandardError,
     )
@@ -67,7 +70,7 @@ def set_up_logs(form: str) -> None:
 
 
 def is_journal() -> bool:
-    """Whether standard error leads to journald. Child processes inherit the variable, also if theirs does not."""
+    """Whether standard error leads to journald. The variable alone does not say so: child processes inherit it."""
     with suppress(OSError):
         file = os.fstat(sys.stderr.fileno())
         return os.environ.get("JOURNAL_STREAM") == f"{file.st_dev}:{file.st_ino}"
@@ -84,7 +87,7 @@ class _LibraryLog(logging.Handler):
 
 
 class LogLimit:
-    """`clock` is monotonic."""
+    """Limits how often lines are logged. `clock` is monotonic."""
 
     def __init__(self, clock: Callable[[], float] = time.monotonic) -> None:
         self._clock = clock
@@ -95,7 +98,7 @@ class LogLimit:
         """Whether to log this line now."""
         now = self._clock()
         if now >= self._until:
-            self._until = now + INTERVAL
+            self._until = now + LIMIT_INTERVAL
             self._logged.clear()
         if line in self._logged or len(self._logged) >= MAX_LINES:
             return False
@@ -106,7 +109,7 @@ class LogLimit:
 def _on_one_line(logger: WrappedLogger, method: str, event: EventDict) -> EventDict:
     """Escapes control characters, so that text from users or servers cannot forge log lines or control a terminal."""
     text = str(event["event"])
-    event["event"] = _BREAKS_A_LINE.sub(lambda found: found[0].encode("unicode_escape").decode(), text)
+    event["event"] = _BREAKS_A_LINE.sub(lambda match: match[0].encode("unicode_escape").decode(), text)
     return event
 
 
@@ -114,7 +117,7 @@ class _StandardError:
     """Writes to standard error. If that is not possible, the line is lost: a full disk, or a reader that hangs, must
     not stop or delay the node."""
 
-    _timeout = WRITE_TIMEOUT
+    _timeout = WRITE_TIMEOUT_MS
     """Shared by all loggers. After one timeout they do not wait again until standard error is ready."""
 
     def __init__(self, name: str = "trunkline") -> None:
@@ -125,12 +128,12 @@ class _StandardError:
         prefix = f"<{priority}>" if self._is_journal else ""  # journald removes it: sd-daemon(3)
         text = "".join(f"{prefix}{line}\n" for line in message.split("\n"))
         with suppress(OSError):
-            for start in range(0, len(text), PIECE):
+            for start in range(0, len(text), MAX_WRITE_SIZE):
                 is_ready = _is_ready(_StandardError._timeout)
-                _StandardError._timeout = WRITE_TIMEOUT if is_ready else 0
+                _StandardError._timeout = WRITE_TIMEOUT_MS if is_ready else 0
                 if not is_ready:
                     return
-                sys.stderr.write(text[start : start + PIECE])
+                sys.stderr.write(text[start : start + MAX_WRITE_SIZE])
                 sys.stderr.flush()
 
     debug = partialmethod(_write, 7)
@@ -143,9 +146,9 @@ class _StandardError:
 def _is_ready(timeout: int) -> bool:
     """Waits until standard error can be written. Returns False after `timeout` milliseconds, and True if unknown."""
     try:
-        number = sys.stderr.fileno()
+        descriptor = sys.stderr.fileno()
     except OSError:
         return True
-    ready = select.poll()
-    ready.register(number, select.POLLOUT)
-    return bool(ready.poll(timeout))
+    poller = select.poll()
+    poller.register(descriptor, select.POLLOUT)
+    return bool(poller.poll(timeout))

@@ -12,7 +12,7 @@ from typing import Generic, TypeVar
 
 T = TypeVar("T")
 
-AFTER = (10_000, 4, 250)
+GC_THRESHOLDS = (10_000, 4, 250)
 """The thresholds of gc.set_threshold(). A collection stops all threads, also health checks. With these values almost
 all take 1 to 5 ms, because they search only new objects. With the defaults, 700, 10 and 10, applying many documents
 would spend a third of its time on garbage collection."""
@@ -22,14 +22,14 @@ M_MMAP_THRESHOLD = -3
 """The option's number in glibc's malloc.h."""
 
 
-LARGE = 256 * 1024
+LARGE_BLOCK_BYTES = 256 * 1024
 """Bytes from which a block gets memory pages of its own."""
 
 
 def collect_rarely() -> None:
-    """For the start of any command. It keeps what it loads until it exits, so searching these objects again and again,
-    and once more at the exit, would only take time."""
-    gc.set_threshold(*AFTER)
+    """Makes garbage collection rare, at the start of any command. A command keeps what it loads until it exits, so
+    searching these objects again and again, and once more at the exit, would only take time."""
+    gc.set_threshold(*GC_THRESHOLDS)
     atexit.register(gc.freeze)
 
 
@@ -37,7 +37,7 @@ def tune_gc() -> None:
     """Call this when all modules are loaded. Their objects are then ignored by the garbage collector; otherwise a full
     collection would delay health checks by 0.1 s. Switches the garbage collector on, if it was off."""
     gc.freeze()
-    gc.set_threshold(*AFTER)
+    gc.set_threshold(*GC_THRESHOLDS)
     gc.enable()
 
 
@@ -72,19 +72,23 @@ def return_large_blocks() -> None:
     thread that ever wrote one. Call it before such blocks exist. Other C libraries ignore it.
     """
     with suppress(AttributeError):
-        ctypes.CDLL(None).mallopt(M_MMAP_THRESHOLD, LARGE)
+        ctypes.CDLL(None).mallopt(M_MMAP_THRESHOLD, LARGE_BLOCK_BYTES)
 
 
 class Latest(Generic[T]):
-    """The last result, as long as it follows from the same objects: comparing their contents would take longer.
-    Thread-safe."""
+    """Caches the last result as long as it follows from the same objects, because comparing their contents would take
+    longer. Thread-safe."""
 
     def __init__(self) -> None:
-        self._known: tuple[tuple[object, ...], T] | None = None
+        self._cached: tuple[tuple[object, ...], T] | None = None
 
     def of(self, basis: tuple[object, ...], find: Callable[[], T]) -> T:
         """What `find` returns for these objects."""
-        known = self._known
-        if known is None or not all(map(is_, known[0], basis)):
-            known = self._known = basis, find()
-        return known[1]
+        cached = self._cached
+        if cached is not None:
+            cached_basis, result = cached
+            if all(map(is_, cached_basis, basis)):
+                return result
+        result = find()
+        self._cached = basis, result
+        return result

@@ -38,7 +38,7 @@ async def restart_on_error(loop: Callable[[], Awaitable[None]], name: str) -> No
 
 
 def note_internal_error(work: str, error: Exception) -> Reason:
-    """Logs and returns an error in work for one of many objects, which must not stop that for the others."""
+    """Logs an error in the work for one of many objects, which must not stop the others, and returns its reason."""
     log.error(f"internal error in {work}; everything else continues", exc_info=error)
     return internal_error(error)
 

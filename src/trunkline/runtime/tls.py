@@ -1,4 +1,4 @@
-"""The certificate of a server: read again when its file changes. Clients may have to show one too."""
+"""The certificate of a server, which is read again when its file changes. Clients may need a certificate too."""
 
 from __future__ import annotations
 
@@ -16,21 +16,23 @@ from trunkline.runtime.logs import log
 from trunkline.runtime.tls_files import TlsFiles
 
 CHECK_INTERVAL = 1.0
-"""Seconds between two looks at the files."""
+"""Seconds between two checks whether the files have changed."""
 
-WARN_DAYS, WARN_PART = 7.0, 0.1
-"""How long before its end a certificate should have been renewed: that many days, or that part of its life if this is
-shorter."""
+EXPIRY_WARNING_DAYS = 7.0
+"""Days before its expiry at which a certificate should have been renewed."""
+
+EXPIRY_WARNING_SHARE = 0.1
+"""The share of a certificate's lifetime that replaces EXPIRY_WARNING_DAYS if it is shorter."""
 
 
 class _ReplaceableContext(ssl.SSLContext):
-    """The context of a listening server, which keeps it. Each new connection uses `newest` in its place: an authority
-    cannot be removed from a context, and sessions of a former one must not go on."""
+    """The context that a listening server keeps. Each new connection uses `newest` instead, because an authority cannot
+    be removed from a context, and sessions of a former authority must not be resumed."""
 
     newest: ssl.SSLContext
 
     def wrap_bio(self, *args: Any, **options: Any) -> ssl.SSLObject:
-        """As that of `newest`; asyncio and uvloop call it for each connection."""
+        """Passes the call on to `newest`. asyncio and uvloop make this call for each connection."""
         return self.newest.wrap_bio(*args, **options)
 
 
@@ -55,14 +57,16 @@ class Certificate:
         while True:
             await asyncio.sleep(CHECK_INTERVAL)
             try:
-                if (modified := self._modified()) != self._modified_at:
+                modified = self._modified()
+                if modified != self._modified_at:
                     self.context.newest = self._load()
                     changed = [str(file) for file, at in modified.items() if at != self._modified_at.get(file)]
                     self._modified_at = modified
                     log.info(f"new connections use the changed {' and '.join(changed)}")
                     begins, ends = await asyncio.to_thread(validity, path)
-                late = time.time() > ends - min(WARN_DAYS * 86_400, WARN_PART * (ends - begins))
-                report(Reason("certificate_ends", path=str(path), at=ends) if late else None)
+                warning_period = min(EXPIRY_WARNING_DAYS * 86_400, EXPIRY_WARNING_SHARE * (ends - begins))
+                ends_soon = time.time() > ends - warning_period
+                report(Reason("certificate_ends", path=str(path), at=ends) if ends_soon else None)
             except (OSError, ssl.SSLError) as error:
                 report(Reason("certificate_not_read", error=self._reason(error)))
 
@@ -83,16 +87,16 @@ class Certificate:
         return {file: file.stat().st_mtime_ns for file in files if file}
 
     def _reason(self, error: OSError) -> str:
-        what = error.reason if isinstance(error, ssl.SSLError) else f"{error.filename}: {error.strerror}"
-        return f"the certificate {self._files.certificate} with the key {self._files.key} cannot be used: {what}"
+        cause = error.reason if isinstance(error, ssl.SSLError) else f"{error.filename}: {error.strerror}"
+        return f"the certificate {self._files.certificate} with the key {self._files.key} cannot be used: {cause}"
 
 
 def validity(path: Path) -> tuple[float, float]:
-    """When the first certificate in a file begins and ends to be valid, in seconds since the epoch."""
+    """The start and the end of the validity of the first certificate in a file, in seconds since the epoch."""
     from cryptography import x509  # large, and not needed without TLS
 
     try:
-        found = x509.load_pem_x509_certificate(path.read_bytes())
+        certificate = x509.load_pem_x509_certificate(path.read_bytes())
     except (OSError, ValueError):  # it was replaced again, or the module is stricter than OpenSSL, which accepted it
         return 0.0, float("inf")
-    return found.not_valid_before_utc.timestamp(), found.not_valid_after_utc.timestamp()
+    return certificate.not_valid_before_utc.timestamp(), certificate.not_valid_after_utc.timestamp()

@@ -102,16 +102,18 @@ def _create_node(settings: Settings, engine: Engine, *, takes_over: bool, answer
 
 
 def _console_url(settings: Settings) -> str:
-    """Where people open the console of this node; empty if it has none."""
+    """The URL at which users open the console of this node; empty if it has none."""
     if settings.console is None:
         return ""
     host, port = settings.console
-    host = socket.gethostname() if host in ("0.0.0.0", "::") else host
-    return f"{'https' if settings.console_tls else 'http'}://{join_host_port(host, port)}"
+    if host in ("0.0.0.0", "::"):
+        host = socket.gethostname()
+    scheme = "https" if settings.console_tls else "http"
+    return f"{scheme}://{join_host_port(host, port)}"
 
 
 def _share(settings: Settings, url: str) -> Share:
-    """How it shares its documents with other nodes, if there are any; `url` is where this machine reaches it."""
+    """How the node shares its documents with other nodes, if there are any. This machine reaches it at `url`."""
     if settings.store:
         secret = local_secret(settings.state / TOKEN)
         return partial(Mesh, url=settings.advertise or url, secret=secret)
@@ -126,7 +128,7 @@ def _share(settings: Settings, url: str) -> Share:
 
 
 def _url_for_others(url: str, follow: str) -> str:
-    """A loopback address is of use only to nodes on the same machine."""
+    """The URL that other nodes can use, or an empty text. A loopback address helps only nodes on the same machine."""
     return url if not is_local(url) or is_local(follow) else ""
 
 
@@ -148,7 +150,14 @@ def _log_addresses(node: Node, http: socket.socket, metrics: socket.socket | Non
                 "addresses of this machine; restart the node when they change"
             )
     if metrics:
-        log.info(f"metrics and health on {join_host_port(*metrics.getsockname()[:2])}")
-    name = http.getsockname()
-    where = name if isinstance(name, str) else join_host_port(*name[:2])
-    log.info(f"DNS on {dns}; HTTP on {where}; state in {settings.state}")
+        log.info(f"metrics and health on {_address_of(metrics)}")
+    log.info(f"DNS on {dns}; HTTP on {_address_of(http)}; state in {settings.state}")
+
+
+def _address_of(listener: socket.socket) -> str:
+    """The address and port of a socket, or the path of a Unix socket."""
+    name = listener.getsockname()
+    if isinstance(name, str):
+        return name
+    host, port, *_ = name
+    return join_host_port(host, port)

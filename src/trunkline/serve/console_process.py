@@ -17,21 +17,22 @@ RETRY_DELAY = 5.0
 """Seconds until a console that exited is started again."""
 
 STOP_TIMEOUT = 5.0
-"""Seconds that it has to exit after SIGTERM."""
+"""Seconds that the console has to exit after SIGTERM."""
 
 
 @asynccontextmanager
 async def console_running(
     listen: tuple[str, int] | None, url: str, state: Path, log_format: str, tls: TlsFiles | None = None
 ) -> AsyncIterator[None]:
-    """While the block runs, a console listens on that address for the node whose API is at `url`. None: no console."""
+    """Runs a console at the address `listen`, if there is one, until the block ends. `url` is the node's API."""
     if listen is None:
         yield
         return
     options = ["--listen", join_host_port(*listen), "--url", url, "--state", str(state), "--log-format", log_format]
     if tls:
         options += ["--tls-cert", str(tls.certificate), "--tls-key", str(tls.key)]
-        options += ["--tls-client-ca", str(tls.client_ca)] if tls.client_ca else []
+        if tls.client_ca:
+            options += ["--tls-client-ca", str(tls.client_ca)]
     command = [sys.executable, "-m", "trunkline", "console", "--child", *options]
     running = asyncio.create_task(restart_on_error(lambda: _run(command), "the process of the console"))
     try:

@@ -30,11 +30,10 @@ MAX_CONNECTIONS = min(256, _DESCRIPTORS // 4) if _DESCRIPTORS > 0 else 256
 one."""
 
 IDLE_TIMEOUT = 10.0
-"""Seconds for a client to send the headers of a request, or to read more of a response. uvicorn alone would wait for
-ever."""
+"""Seconds for a client to send the headers of a request, or to read more of a response. uvicorn alone has no limit."""
 
 DRAIN_TIMEOUT = 2
-"""Seconds that HTTP requests under way have to end when the node stops."""
+"""Seconds that running HTTP requests have to end when the node stops."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,8 +48,8 @@ class HttpSockets:
 
     @property
     def all(self) -> list[socket.socket]:
-        """Those that exist."""
-        return [one for one in (self.plain, self.secure, self.metrics) if one]
+        """All sockets that exist."""
+        return [listener for listener in (self.plain, self.secure, self.metrics) if listener]
 
 
 def _config(app: FastAPI) -> uvicorn.Config:
@@ -68,7 +67,7 @@ def _config(app: FastAPI) -> uvicorn.Config:
 
 
 class HttpServer(uvicorn.Server):
-    """Does not handle signals: the process has more to stop than HTTP."""
+    """A uvicorn server that leaves signals to the process, which has more to stop than HTTP."""
 
     def __init__(self, app: FastAPI, sockets: HttpSockets) -> None:
         super().__init__(_config(app))
@@ -77,7 +76,7 @@ class HttpServer(uvicorn.Server):
         self._metrics = _config(create_metrics_app(app)) if sockets.metrics else None
 
     async def startup(self, sockets: list[socket.socket] | None = None) -> None:
-        """As uvicorn does it, which has the same application and TLS for all sockets."""
+        """Listens on all sockets. uvicorn alone would use the same application and TLS settings for all of them."""
         await super().startup([self._sockets.plain])
         if self._sockets.secure and self._sockets.certificate:
             await self._listen(self._sockets.secure, self.config, self._sockets.certificate.context)
@@ -91,7 +90,7 @@ class HttpServer(uvicorn.Server):
         self.servers.append(await loop.create_server(create, sock=listener, ssl=tls, backlog=BACKLOG))
 
     def stop(self) -> None:
-        """Accepts no more connections, and lets `serve` return when the requests under way have ended."""
+        """Accepts no more connections, and lets `serve` return when the running requests have ended."""
         self.should_exit = True
         for listening in getattr(self, "servers", ()):  # uvicorn looks at `should_exit` only ten times a second
             listening.close()
@@ -113,17 +112,18 @@ class Connection(H11Protocol):
     """A connection that is closed when it is idle for too long, or when it is idle and a new one needs its place."""
 
     idle_since: float
-    """When it was opened or its last response was complete, by the event loop's clock."""
+    """When the connection was opened or its last response was complete, on the event loop's clock."""
 
     def connection_made(self, transport: asyncio.Transport) -> None:  # type: ignore[override]  # as uvicorn has it
         """Accepts the connection. Above the limit it closes the one that has been idle longest, or this one if none is
         idle."""
         super().connection_made(transport)
         self.idle_since = self.loop.time()
-        present = [one for one in self.connections if isinstance(one, Connection) and not one.is_gone]
-        if len(present) > MAX_CONNECTIONS:
-            idle = [one for one in present if one is not self and one.is_idle]
-            min(idle, key=lambda one: one.idle_since, default=self).transport.abort()
+        open_connections = [other for other in self.connections if isinstance(other, Connection) and not other.is_gone]
+        if len(open_connections) > MAX_CONNECTIONS:
+            idle = [other for other in open_connections if other is not self and other.is_idle]
+            longest_idle = min(idle, key=lambda other: other.idle_since, default=self)
+            longest_idle.transport.abort()
         self.loop.call_later(IDLE_TIMEOUT, self._check_progress, None, True, 0)
 
     def send_400_response(self, msg: str) -> None:
@@ -136,7 +136,7 @@ class Connection(H11Protocol):
         self.transport.close()
 
     def _should_upgrade(self) -> bool:
-        """Never: the API has no WebSockets. Such a request gets a normal response (RFC 9110 section 7.8)."""
+        """Returns False: the API has no WebSockets. The request gets a normal response (RFC 9110 section 7.8)."""
         return False
 
     def on_response_complete(self) -> None:
@@ -146,13 +146,13 @@ class Connection(H11Protocol):
 
     @property
     def is_idle(self) -> bool:
-        """Whether there is no request without a response, and no response that is not sent yet."""
+        """Whether all requests have a response, and all responses are sent."""
         was_answered = self.cycle is None or self.cycle.response_complete
         return was_answered and not self.transport.get_write_buffer_size()
 
     @property
     def is_gone(self) -> bool:
-        """Whether it is closed, and frees its file descriptor in this pass of the event loop."""
+        """Whether the connection is closed, and frees its file descriptor in this pass of the event loop."""
         return self.transport.is_closing() and not self.transport.get_write_buffer_size()
 
     def _check_progress(
@@ -160,8 +160,8 @@ class Connection(H11Protocol):
     ) -> None:
         """Closes the connection if nothing has happened since the previous check.
 
-        `last` was its request then, `answered` whether that had its response, `unread` the bytes that were not sent
-        yet.
+        At that check, `former_request` was its request, `was_answered` whether that had its response, and
+        `former_unsent` the number of bytes that were not sent yet.
         """
         if self.is_gone:
             return

@@ -9,6 +9,7 @@ import fcntl
 import os
 import socket
 import struct
+import sys
 from array import array
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -58,8 +59,8 @@ class Link:
     """An interface. `hardware` is its Ethernet address, empty if it has none.
 
     `master` is the index of the bond or bridge that it is part of. A VLAN interface has the number of its `vlan`, and
-    the index of the `parent` that carries its frames. Each is 0 if there is none. `kind` is that of a virtual
-    interface, such as "bond", and empty for a network card.
+    the index of the `parent` that carries its frames. Each is 0 if there is none. `kind` is the type of a virtual
+    interface, such as "bond", and empty for a network card. `has_filter` says whether an XDP program is attached.
     """
 
     index: int
@@ -82,19 +83,20 @@ def links() -> list[Link]:
 def read_link(message: bytes) -> Link:
     """The interface that a message RTM_NEWLINK describes."""
     hardware_type, index, flags = _LINK.unpack_from(message)
-    found = _attributes(message[_LINK.size :])
-    details = _attributes(found.get(IFLA_LINKINFO, b""))
+    attributes = _attributes(message[_LINK.size :])
+    details = _attributes(attributes.get(IFLA_LINKINFO, b""))
     kind = details.get(IFLA_INFO_KIND, b"").rstrip(b"\0").decode()
-    is_vlan = kind == "vlan" and IFLA_LINK_NETNSID not in found
+    is_vlan = kind == "vlan" and IFLA_LINK_NETNSID not in attributes
     vlan = _attributes(details.get(IFLA_INFO_DATA, b"")) if is_vlan else {}
+    xdp = _attributes(attributes.get(IFLA_XDP, b""))
     return Link(
         index,
-        os.fsdecode(found[IFLA_IFNAME].rstrip(b"\0")),
-        found.get(IFLA_ADDRESS, b"") if hardware_type == ARPHRD_ETHER else b"",
-        _number(found, IFLA_MTU),
-        has_filter=bool(_number(_attributes(found.get(IFLA_XDP, b"")), IFLA_XDP_ATTACHED)),
-        master=_number(found, IFLA_MASTER),
-        parent=_number(found, IFLA_LINK) if is_vlan else 0,
+        os.fsdecode(attributes[IFLA_IFNAME].rstrip(b"\0")),
+        attributes.get(IFLA_ADDRESS, b"") if hardware_type == ARPHRD_ETHER else b"",
+        _number(attributes, IFLA_MTU),
+        has_filter=bool(_number(xdp, IFLA_XDP_ATTACHED)),
+        master=_number(attributes, IFLA_MASTER),
+        parent=_number(attributes, IFLA_LINK) if is_vlan else 0,
         vlan=_number(vlan, IFLA_VLAN_ID) if vlan.get(IFLA_VLAN_PROTOCOL) == IEEE_802_1Q else 0,
         kind=kind,
         is_up=bool(flags & IFF_UP),
@@ -102,15 +104,15 @@ def read_link(message: bytes) -> Link:
 
 
 def usable_addresses() -> list[IPv4Address | IPv6Address]:
-    """The addresses of all interfaces, without those that another machine has too, or may have."""
-    found = []
+    """The addresses of all interfaces, except those whose duplicate address detection has failed or not ended."""
+    addresses = []
     for message in _request_all(RTM_GETADDR, _ADDRESS.size):
         (flags,) = _ADDRESS.unpack_from(message)
         attributes = _attributes(message[_ADDRESS.size :])
         packed = attributes.get(IFA_LOCAL) or attributes.get(IFA_ADDRESS, b"")
         if len(packed) in (4, 16) and not flags & (IFA_F_DADFAILED | IFA_F_TENTATIVE):
-            found.append(ip_address(packed))
-    return found
+            addresses.append(ip_address(packed))
+    return addresses
 
 
 def changes() -> socket.socket:
@@ -128,15 +130,17 @@ def queues(name: str) -> int:
 
 def removes_vlan_tags(name: str) -> bool:
     """Whether the interface removes tags from frames before a filter sees them."""
-    return bool(_ethtool(name, ETHTOOL_GFLAGS, 1)[0] & ETH_FLAG_RXVLAN)
+    (flags,) = _ethtool(name, ETHTOOL_GFLAGS, 1)
+    return bool(flags & ETH_FLAG_RXVLAN)
 
 
 def _ethtool(name: str, command: int, numbers: int) -> list[int]:
-    """Zeros if the driver does not have the command."""
+    """The numbers that an ethtool command returns; zeros if the driver does not have the command."""
     data = array("I", [command] + [0] * numbers)
+    pointer, _ = data.buffer_info()
     try:
         with socket.socket(type=socket.SOCK_DGRAM) as any_socket:
-            fcntl.ioctl(any_socket, SIOCETHTOOL, struct.pack("16sP16x", os.fsencode(name), data.buffer_info()[0]))
+            fcntl.ioctl(any_socket, SIOCETHTOOL, struct.pack("16sP16x", os.fsencode(name), pointer))
     except OSError:
         return [0] * numbers
     return data[1:].tolist()
@@ -147,31 +151,32 @@ def _request_all(kind: int, length: int) -> Iterator[bytes]:
         kernel.send(_MESSAGE.pack(_MESSAGE.size + length, kind, REQUEST_ALL, 1, 0) + bytes(length))
         while True:
             received = kernel.recv(1 << 16)
-            at = 0
-            while at < len(received):
-                size, found, *_ = _MESSAGE.unpack_from(received, at)
-                message = received[at + _MESSAGE.size : at + size]
-                at = at + _aligned(size)
-                if found in (NLMSG_DONE, NLMSG_ERROR):
-                    if code := -struct.unpack_from("=i", message)[0]:
-                        raise OSError(code, os.strerror(code))
+            offset = 0
+            while offset < len(received):
+                size, message_type, *_ = _MESSAGE.unpack_from(received, offset)
+                message = received[offset + _MESSAGE.size : offset + size]
+                offset += _aligned(size)
+                if message_type in (NLMSG_DONE, NLMSG_ERROR):
+                    (negative_errno,) = struct.unpack_from("=i", message)
+                    if negative_errno:
+                        raise OSError(-negative_errno, os.strerror(-negative_errno))
                     return
                 yield message
 
 
 def _attributes(data: bytes) -> dict[int, bytes]:
-    found = {}
-    at = 0
-    while at + _ATTRIBUTE.size <= len(data):
-        size, kind = _ATTRIBUTE.unpack_from(data, at)
-        found[kind & 0x3FFF] = data[at + _ATTRIBUTE.size : at + size]  # the two highest bits are flags
-        at += _aligned(max(size, _ATTRIBUTE.size))
-    return found
+    attributes = {}
+    offset = 0
+    while offset + _ATTRIBUTE.size <= len(data):
+        size, kind = _ATTRIBUTE.unpack_from(data, offset)
+        attributes[kind & 0x3FFF] = data[offset + _ATTRIBUTE.size : offset + size]  # the two highest bits are flags
+        offset += _aligned(max(size, _ATTRIBUTE.size))
+    return attributes
 
 
 def _number(attributes: dict[int, bytes], kind: int) -> int:
-    value = attributes.get(kind, b"\0")
-    return int(struct.unpack({1: "=B", 2: "=H", 4: "=I"}[len(value)], value)[0])
+    """The value of an attribute that is an unsigned integer; 0 if it is missing."""
+    return int.from_bytes(attributes.get(kind, b""), sys.byteorder)
 
 
 def _aligned(size: int) -> int:

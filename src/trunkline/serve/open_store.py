@@ -43,7 +43,7 @@ async def open_store(settings: Settings) -> Store:
 
 
 async def _start(store: ReplicatedStore, settings: Settings) -> bool:
-    """Begins to follow other nodes or etcd, if there are any. Returns whether it shares its documents."""
+    """Begins to follow other nodes or etcd, if there are any. Returns whether the store is shared."""
     if settings.store:
         # These modules load an HTTP client, which most nodes do not need.
         from trunkline.replication.etcd_source import EtcdSource
@@ -58,23 +58,24 @@ async def _start(store: ReplicatedStore, settings: Settings) -> bool:
 
 
 def connect(settings: Settings, url: str) -> RemoteNode:
-    """The node at that URL. All know the token for the first primary, and those of each other's state folders."""
+    """A client for the node at that URL. All nodes accept the token for the first primary, and the tokens of each
+    other's state folders."""
     secret = settings.follow_token or local_secret(settings.state / TOKEN)
     return RemoteNode(url, secret, settings.process)
 
 
 def _is_new(path: Path) -> bool:
-    """A store is created only where no node has saved anything. Elsewhere a new, empty store would hide the loss."""
+    """Whether no node has saved anything in this folder. Otherwise a new, empty store would hide that one was lost."""
     return not any(path.with_name(name).exists() for name in (SNAPSHOT, DOCUMENTS))
 
 
 async def _refuse_taken_name(store: Store, settings: Settings) -> None:
     """Raises StoreUnreadable if a running node has the name of this new one, whose token would replace that node's.
 
-    A node that takes the place of a lost one at the same URL finds itself there, and refuses no token while it starts.
+    A node that replaces a lost one at the same URL reaches itself at that URL, and refuses no token while it starts.
     """
     nodes = (await store.read(ClusterNode.kind)).documents
-    url = next((one.body["url"] for one in nodes if one.key == settings.place), "")
+    url = next((node.body["url"] for node in nodes if node.key == settings.place), "")
     if not url:
         return
     secret = await asyncio.to_thread(local_secret, settings.state / TOKEN)
@@ -87,10 +88,11 @@ async def _refuse_taken_name(store: Store, settings: Settings) -> None:
 
 
 async def _create_internal_documents(store: Store, settings: Settings, *, is_shared: bool) -> None:
-    """Each state folder has its own token. A replica also starts while the primary cannot be reached."""
+    """Stores the token of the state folder and the cookie secret. A replica also starts without its primary."""
     secret = await asyncio.to_thread(local_secret, settings.state / TOKEN)
+    token_name = local_name(settings.place) if is_shared else LOCAL
     try:
-        await create_internal_documents(store, secret, local_name(settings.place) if is_shared else LOCAL)
+        await create_internal_documents(store, secret, token_name)
     except StoreNotWritable as error:
         if not is_shared:
             raise

@@ -1,5 +1,5 @@
-"""Start options that several commands have, and the readers of all: each raises a usage error for a value that cannot
-be used.
+"""Start options that several commands share, and the readers of all start options. Each reader raises a usage error for
+a value that cannot be used.
 
 Imports what is slow to load only where it is needed: a client must start quickly.
 """
@@ -37,7 +37,7 @@ _ADDRESS_PORT = re.compile(r"(?:\[(?P<v6>[0-9a-fA-F:.]+)\]|(?P<v4>[0-9.]+)):(?P<
 
 
 class LogFormat(StrEnum):
-    """For people, or for programs."""
+    """The format of the log: text for users, JSON for programs."""
 
     TEXT = "text"
     JSON = "json"
@@ -95,22 +95,27 @@ TlsClientCa = Annotated[
 
 def read_address_port(text: str) -> tuple[str, int]:
     """The address and port in 127.0.0.1:5300 or [::1]:5300; a usage error for any other text."""
-    with suppress(ValueError):
-        if (found := _ADDRESS_PORT.fullmatch(text)) and int(found["port"]) <= MAX_PORT:
-            return str(ip_address(found["v6"] or found["v4"])), int(found["port"])
-    why = _address_port_hint(*text.rpartition(":")[::2])
-    raise typer.BadParameter(f"{text!r} is not ADDRESS:PORT, such as 127.0.0.1:5300 or [::1]:5300{why}")
+    match = _ADDRESS_PORT.fullmatch(text)
+    if match and int(match["port"]) <= MAX_PORT:
+        with suppress(ValueError):
+            return str(ip_address(match["v6"] or match["v4"])), int(match["port"])
+    host, _, port = text.rpartition(":")
+    hint = _address_port_hint(host, port)
+    raise typer.BadParameter(f"{text!r} is not ADDRESS:PORT, such as 127.0.0.1:5300 or [::1]:5300{hint}")
 
 
 def read_listen(text: str) -> tuple[str, int]:
-    """As `read_address_port`, or `*:PORT` for all addresses of this machine, IPv4 and IPv6."""
-    return read_address_port(text.replace("*", "[::]" if _has_ipv6() else "0.0.0.0", 1) if text[:1] == "*" else text)
+    """The address and port to listen on. `*:PORT` stands for all addresses of this machine, IPv4 and IPv6."""
+    if text.startswith("*"):
+        all_addresses = "[::]" if _has_ipv6() else "0.0.0.0"
+        text = all_addresses + text.removeprefix("*")
+    return read_address_port(text)
 
 
 def read_dns(texts: list[str]) -> tuple[tuple[str, int], ...]:
-    """As `read_listen`, for DNS: there each socket has one family, and the address can be AUTO."""
-    both = [text.replace("*", "0.0.0.0", 1) for text in texts if text[:1] == "*" and _has_ipv6()]
-    return tuple(_read_auto(text) or read_listen(text) for text in (*both, *texts))
+    """The addresses and ports for DNS, which can also be AUTO. `*:PORT` needs a socket for each address family."""
+    for_ipv4 = [text.replace("*", "0.0.0.0", 1) for text in texts if text.startswith("*") and _has_ipv6()]
+    return tuple(_read_auto(text) or read_listen(text) for text in (*for_ipv4, *texts))
 
 
 def read_xdp(texts: list[str] | None) -> dict[str, XdpMode]:
@@ -129,13 +134,14 @@ def read_xdp(texts: list[str] | None) -> dict[str, XdpMode]:
 def _read_auto(text: str) -> tuple[str, int] | None:
     if not text.startswith(f"{AUTO}:"):
         return None
-    if not re.fullmatch(r"[0-9]{1,5}", port := text.removeprefix(f"{AUTO}:")) or not 0 < int(port) <= MAX_PORT:
+    port = text.removeprefix(f"{AUTO}:")
+    if not re.fullmatch(r"[0-9]{1,5}", port) or not 0 < int(port) <= MAX_PORT:
         raise typer.BadParameter(f"{text!r} needs a port from 1 to {MAX_PORT}")
     return AUTO, int(port)
 
 
 def _has_ipv6() -> bool:
-    """Whether the kernel supports it."""
+    """Whether the kernel supports IPv6."""
     with suppress(OSError), socket.socket(socket.AF_INET6, socket.SOCK_DGRAM):
         return True
     return False
@@ -143,7 +149,7 @@ def _has_ipv6() -> bool:
 
 def read_sources(texts: list[str] | None) -> tuple[str, ...]:
     """The addresses of --transfer-source; a usage error for any other text."""
-    found = []
+    sources = []
     for text in texts or ():
         try:
             address = ip_address(text)
@@ -151,15 +157,16 @@ def read_sources(texts: list[str] | None) -> tuple[str, ...]:
             raise typer.BadParameter(f"{text!r} is not an IP address such as 192.0.2.53 or 2001:db8::53") from None
         if address.is_unspecified:
             raise typer.BadParameter(f"{text} stands for all addresses: give one of this machine")
-        found.append(str(address))
-    return tuple(found)
+        sources.append(str(address))
+    return tuple(sources)
 
 
 def read_http(text: str) -> tuple[str, int] | Path:
     """Where to listen for HTTP: an address and port, or the path of a Unix socket; a usage error for any other text."""
     if not text.startswith("unix:"):
         return read_listen(text)
-    if not (path := text.removeprefix("unix:")):
+    path = text.removeprefix("unix:")
+    if not path:
         raise typer.BadParameter(f"{text!r} has no path: write unix:/run/trunkline/api.sock")
     return Path(path).absolute()
 
@@ -195,8 +202,8 @@ def read_destinations(allowed: list[str] | None, denied: list[str] | None) -> De
 
 
 def read_place(text: str | None, *, alone: bool) -> str:
-    """Where a node checks from. Several nodes need a name each, by default that of the host; a usage error if documents
-    cannot have it."""
+    """The name of the node's location. Each of several nodes needs a name, by default its host name; a usage error if
+    that is not a valid name."""
     if alone:
         return text or "here"
     from trunkline.documents.document import NAME
@@ -228,12 +235,14 @@ def read_tls(certificate: Path | None, key: Path | None, client_ca: Path | None)
 def console_tls(tls: TlsFiles | None, https: str | None, console: tuple[str, int] | None) -> TlsFiles | None:
     """The certificate of the node's console: a console on loopback has none, because certificates are for other names.
 
-    A usage error if `https` has no certificate, or if there is one that nothing uses.
+    A usage error if `https` has no certificate, or if nothing uses the certificate.
     """
     if https and not tls:
         raise typer.BadParameter("--https needs --tls-cert and --tls-key")
-    if console and not ip_address(console[0]).is_loopback:
-        return tls
+    if console:
+        host, _ = console
+        if not ip_address(host).is_loopback:
+            return tls
     if tls and not https:
         raise typer.BadParameter("nothing uses the certificate: give --https, or --console beyond loopback")
     return None

@@ -23,7 +23,7 @@ CAPABILITY_VERSION_3 = 0x20080522
 
 @dataclass(frozen=True, slots=True)
 class Identity:
-    """A user with its group and supplementary groups: the user's name, all else as numeric ids."""
+    """A user's name, and the numeric ids of the user, its group and its supplementary groups."""
 
     name: str
     user: int
@@ -39,10 +39,11 @@ class Identity:
 def find_identity(user: str, group: str | None = None) -> Identity:
     """The user with that name or id, in its own group or the given one. ValueError says why it cannot be used."""
     try:
-        found = pwd.getpwuid(int(user)) if user.isdecimal() else pwd.getpwnam(user)
+        account = pwd.getpwuid(int(user)) if user.isdecimal() else pwd.getpwnam(user)
     except KeyError:
         raise ValueError(f"there is no user {user} on this system") from None
-    identity = Identity(found.pw_name, found.pw_uid, gid := _group(found.pw_gid, group), _groups(found, gid))
+    group_id = account.pw_gid if group is None else _group_id(group)
+    identity = Identity(account.pw_name, account.pw_uid, group_id, _groups(account, group_id))
     if identity.user == 0:
         raise ValueError("root would keep all privileges: name another user")
     if os.geteuid() != 0 and not identity.is_current:
@@ -50,22 +51,21 @@ def find_identity(user: str, group: str | None = None) -> Identity:
     return identity
 
 
-def _group(own: int, group: str | None) -> int:
-    if group is None:
-        return own
+def _group_id(group: str) -> int:
     try:
-        return (grp.getgrgid(int(group)) if group.isdecimal() else grp.getgrnam(group)).gr_gid
+        entry = grp.getgrgid(int(group)) if group.isdecimal() else grp.getgrnam(group)
     except KeyError:
         raise ValueError(f"there is no group {group} on this system") from None
+    return entry.gr_gid
 
 
 def _groups(user: pwd.struct_passwd, group: int) -> tuple[int, ...]:
     """The supplementary groups of the user, without root's."""
-    return tuple(one for one in os.getgrouplist(user.pw_name, group) if one)
+    return tuple(group_id for group_id in os.getgrouplist(user.pw_name, group) if group_id != 0)
 
 
 def drop_privileges(identity: Identity) -> None:
-    """Changes all threads of this process to that user, for good; does nothing if it is that user.
+    """Changes all threads of this process to that user, irreversibly; does nothing if it already runs as that user.
 
     Raises PrivilegeError if the user cannot read the program's files: later imports would fail.
     """
@@ -89,13 +89,15 @@ def _change_to(identity: Identity) -> None:
 def drop_xdp_capabilities() -> None:
     """Gives up the capabilities that only attaching to an interface needs, unless the process runs as root.
 
-    Call it before other threads start: each has its own. CAP_NET_RAW stays, because ping monitors may need it.
+    Call it before other threads start, because each thread has its own capabilities. CAP_NET_RAW stays, because ping
+    monitors may need it.
     """
     libc = ctypes.CDLL(None)
     header = (ctypes.c_uint32 * 2)(CAPABILITY_VERSION_3, 0)
     sets = (ctypes.c_uint32 * 6)()  # effective, permitted and inheritable: the low halves, then the high ones
     if os.geteuid() != 0 and libc.capget(header, sets) == 0:
-        for half, bit in (divmod(capability, 32) for capability in (CAP_NET_ADMIN, CAP_IPC_LOCK, CAP_PERFMON, CAP_BPF)):
+        for capability in (CAP_NET_ADMIN, CAP_IPC_LOCK, CAP_PERFMON, CAP_BPF):
+            half, bit = divmod(capability, 32)
             for index in range(3 * half, 3 * half + 3):
                 sets[index] &= ~(1 << bit)
         libc.capset(header, sets)
@@ -105,11 +107,11 @@ def make_folder(folder: Path, owner: Identity | None) -> None:
     """Creates the state folder and its parents for that owner, where they are missing. An existing folder keeps its
     owner, because other files may be in it. Raises StoreUnreadable."""
     try:
-        for one in reversed([folder, *folder.parents]):
-            if not one.exists():
-                one.mkdir()
+        for path in reversed([folder, *folder.parents]):
+            if not path.exists():
+                path.mkdir()
                 if owner and not owner.is_current:
-                    os.chown(one, owner.user, owner.group)
+                    os.chown(path, owner.user, owner.group)
         folder.mkdir(exist_ok=True)  # fails if a file has that name
     except OSError as error:
         raise StoreUnreadable(f"cannot make the state folder {folder}: {error.strerror}") from None

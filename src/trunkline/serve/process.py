@@ -68,8 +68,8 @@ def serve_forever(settings: Settings) -> None:
 
 
 def _handle_early_signals(engine: Engine) -> None:
-    """Until the node handles signals itself: SIGTERM ends the process, SIGHUP is ignored, for a process that has just
-    started need not be replaced.
+    """Handles signals until the node does so itself. SIGTERM ends the process. SIGHUP is ignored, because a process
+    that has just started need not be replaced.
 
     SIGTERM does not raise SystemExit, which could be lost: Python ignores exceptions in callbacks for deleted objects,
     and each import has one.
@@ -126,17 +126,17 @@ def _change_user(settings: Settings) -> None:
 
 
 def serve_saved_snapshot(engine: Engine, state: Path) -> bool:
-    """Starts the engine with the saved snapshot, if that has the current documents, line table and health; returns
-    whether it has.
+    """Starts the engine with the saved snapshot, if that has the current documents, line table and health. Returns
+    whether the engine was started.
 
     A missing or damaged file is no error here: the node reads it again and reports it.
     """
     try:
-        first, *_, last, _ = (state / "state.jsonl").read_bytes().split(b"\n")
-        *_, saved = json.loads(first)
-        if (saved["revision"], saved["table"]) != (_revision(state), _line_table(state / "lines")):
+        first_line, *_, last_line, _ = (state / "state.jsonl").read_bytes().split(b"\n")
+        _kind, _key, _revision_of_row, saved = json.loads(first_line)
+        if saved["revision"] != _revision(state) or saved["table"] != _line_table(state / "lines"):
             return False
-        if last != b"true":  # the snapshot lacks the last changes of health
+        if last_line != b"true":  # the snapshot lacks the last changes of health
             return False
         engine.publish_bytes((state / "snapshot.bin").read_bytes())
     except Exception:  # whatever a damaged file contains, it must not keep the node from starting
@@ -148,7 +148,7 @@ def serve_saved_snapshot(engine: Engine, state: Path) -> bool:
 def load_node() -> Callable[..., None]:
     """Returns `trunkline.serve.assembly.run`. Takes a second, in which DNS may be answered already.
 
-    The garbage collector is off until that calls `tune_gc`: it would search the modules again and again.
+    The garbage collector is off until `run` calls `tune_gc`: it would search the modules again and again.
     """
     gc.disable()
     import_without("rich", "structlog")  # Rich would take 4 MB, for tracebacks that are not used
@@ -177,8 +177,9 @@ def import_without(optional: str, module: str) -> None:
 def _revision(state: Path) -> int:
     """The revision of the documents in the store, or of the saved documents if the store cannot be read."""
     store = state / "store.sqlite"
+    uri = f"{store.absolute().as_uri()}?mode=rw"
     try:
-        with closing(sqlite3.connect(f"{store.absolute().as_uri()}?mode=rw", uri=True, timeout=0.2)) as connection:
+        with closing(sqlite3.connect(uri, uri=True, timeout=0.2)) as connection:
             return sqlite_history.last_revision(connection)
     except sqlite3.Error:
         return int(Journal(state / "documents.jsonl").last() or 0)

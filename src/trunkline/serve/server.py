@@ -34,8 +34,8 @@ from trunkline.serve.xdp import PROBLEM as XDP
 from trunkline.serve.xdp import XdpInterfaces
 
 DRAIN_TIMEOUT = 0.3
-"""Seconds that HTTP requests under way have to end after a hot upgrade. What takes longer is a write that waits for the
-store; its client sends it again."""
+"""Seconds that running HTTP requests have to end after a hot upgrade. A request that takes longer is a write that waits
+for the store, and its client sends it again."""
 
 CERTIFICATE = "certificate"
 """The code of the problem that a certificate cannot be read, or ends soon."""
@@ -45,14 +45,14 @@ class Sharing(Protocol):
     """What a node does with others that share its documents."""
 
     async def run(self) -> None:
-        """Until cancelled."""
+        """Runs until cancelled."""
         ...
 
 
 Share = Callable[[Node, Members], Sharing]
 """Creates the exchange with the other nodes (`members`)."""
 
-INIT = 1
+INIT_PID = 1
 """The process id of a container's first process: when it exits, the kernel ends all others."""
 
 
@@ -80,7 +80,7 @@ class Server:
         node.share_clock(members.earliest_clock)
         secondary_zones = SecondaryZones(node, members.is_alerting, destinations)
         notified = NotifiedZones(node, members, secondary_zones.notify)
-        self._loops = {
+        self._services = {
             "watch over other nodes": ClusterWatch(node, members).run,
             "check of new revisions": Rollout(node, members).run,
             "zone transfers": secondary_zones.run,
@@ -89,14 +89,14 @@ class Server:
             "answers to NOTIFY": DnsRequests(node, notified.notify).run,
         }
         if share:
-            self._loops["exchange with other nodes"] = share(node, members).run
+            self._services["exchange with other nodes"] = share(node, members).run
         if xdp and xdp.names:
-            self._loops["watch over interfaces"] = partial(xdp.follow, partial(node.problems.note, XDP))
+            self._services["watch over interfaces"] = partial(xdp.follow, partial(node.problems.note, XDP))
         self._upgrading: asyncio.Task[None] | None = None
 
     async def run(self, old_process: ProcessChannel | None) -> None:
-        """Runs until the end: HTTP requests under way end first, then the node. `old_process` is the one that this
-        process replaces, if it replaces any."""
+        """Runs until the process ends: running HTTP requests end first, then the node. `old_process` is the process
+        that this one replaces, if any."""
         if old_process:
             old_process.send(LOADED)
             await old_process.receive()
@@ -108,15 +108,18 @@ class Server:
         log.info("stopped")
 
     async def _serve(self) -> None:
-        work = [restart_on_error(run, name) for name, run in self._loops.items()]
+        work = [self._report_status(), self._systemd.run_watchdog()]
+        work += [restart_on_error(run, name) for name, run in self._services.items()]
         if certificate := self._sockets.certificate:
             work.append(certificate.follow(partial(self._node.problems.note, CERTIFICATE)))
-        background = [asyncio.create_task(one) for one in (self._report_status(), self._systemd.run_watchdog(), *work)]
+        background = [asyncio.create_task(coroutine) for coroutine in work]
         serving = asyncio.create_task(self._http_server.serve(self._sockets.all))
         await asyncio.wait({self._node_task, serving}, return_when=asyncio.FIRST_COMPLETED)
         self._http_server.stop()
         await serving
-        for task in (*background, *filter(None, [self._upgrading])):
+        if self._upgrading:
+            background.append(self._upgrading)
+        for task in background:
             await _stop(task)
 
     async def _take_over(self, old_process: ProcessChannel) -> bool:
@@ -128,11 +131,12 @@ class Server:
             changed.cancel()
             self._node.status_changed.clear()
         stopping.cancel()
-        if publishes := self._publishes():
-            old_process.send(SERVING)
-            await old_process.receive()
-            self._node.status_changed.set()
-        return publishes
+        if not self._publishes():
+            return False
+        old_process.send(SERVING)
+        await old_process.receive()
+        self._node.status_changed.set()
+        return True
 
     def _publishes(self) -> bool:
         """Whether the engine answers from documents that this process has read from the store."""
@@ -142,13 +146,15 @@ class Server:
 
     async def _report_status(self) -> None:
         """Reports to systemd: once that the node is ready, and its status whenever that changes."""
-        ready = False
+        was_ready = False
         while True:
             await self._node.status_changed.wait()
             self._node.status_changed.clear()
-            first = self._node.ready and not ready
-            ready = self._node.ready
-            self._systemd.notify(**({"READY": 1} if first else {}), STATUS=self._node.because)
+            if self._node.ready and not was_ready:
+                self._systemd.notify(READY=1, STATUS=self._node.because)
+            else:
+                self._systemd.notify(STATUS=self._node.because)
+            was_ready = self._node.ready
 
     def _handle_signals(self) -> None:
         loop = asyncio.get_running_loop()
@@ -163,7 +169,7 @@ class Server:
         self._http_server.stop()
 
     def _begin_upgrade(self) -> None:
-        if os.getpid() == INIT:
+        if os.getpid() == INIT_PID:
             log.error("SIGHUP: process 1 cannot be replaced, because all others end with it; restart it instead")
         elif self._http_server.should_exit or (self._upgrading and not self._upgrading.done()):
             log.info("SIGHUP: this process is being replaced already, or ends")
@@ -171,7 +177,7 @@ class Server:
             self._upgrading = asyncio.create_task(self._upgrade())
 
     async def _upgrade(self) -> None:
-        """Starts a new process that replaces this one. If that fails, this process goes on as before."""
+        """Starts a new process that replaces this one. If that fails, this process continues as before."""
         log.info("SIGHUP: starting a new process in place of this one")
         self._systemd.notify_reloading()
         try:
@@ -198,7 +204,7 @@ class Server:
         asyncio.get_running_loop().call_later(DRAIN_TIMEOUT, self._close_connections)
 
     def _close_connections(self) -> None:
-        """Clients whose writes still wait for the lock send them again, to the new process."""
+        """Closes the remaining connections. Clients whose writes wait for the lock send them to the new process."""
         self._http_server.close_connections()
         self._node.writing.release()
 

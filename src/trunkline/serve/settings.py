@@ -19,7 +19,7 @@ class Settings:
 
     `dns`, `http`, `https`, `console` and `metrics` are (address, port) to listen on; port 0 is any free one, None is no
     server. `http` can also be the path of a Unix socket.
-    `tls` is the certificate for `https`, `console_tls` that of the console, which is plain HTTP without one.
+    `tls` is the certificate for `https`. `console_tls` is the console's certificate; without one it uses plain HTTP.
     `identity` is the user to run as once the ports are open.
     `references` are (address, port or None), see trunkline.probes.prober.Reference.
     `destinations` are the networks to which its health checks and alerts may connect.
@@ -139,9 +139,9 @@ class Settings:
         self.insecure = insecure
         self.dns = options.read_dns(dns or [DEFAULT_DNS])
         self.http = options.read_http(http)
-        self.https, self.console, self.metrics = (
-            options.read_listen(one) if one else None for one in (https, console, metrics)
-        )
+        self.https = options.read_listen(https) if https else None
+        self.console = options.read_listen(console) if console else None
+        self.metrics = options.read_listen(metrics) if metrics else None
         self.dns_xdp = options.read_xdp(dns_xdp)
         self.identity = options.read_identity(user, group)
         self.references = options.read_references(reference)

@@ -1,4 +1,4 @@
-"""Who started this process: systemd, which gets its status by the protocol of sd_notify(3), or a terminal."""
+"""What started this process: systemd, which gets its status through the protocol of sd_notify(3), or a terminal."""
 
 from __future__ import annotations
 
@@ -15,32 +15,36 @@ from typing import Self
 @dataclass(frozen=True, slots=True)
 class Systemd:
     """The service manager. `address` is its notification socket, empty if there is none; `watchdog_timeout` is how many
-    seconds it waits for a keep-alive message, None for ever."""
+    seconds it waits for a keep-alive message, None without a limit."""
 
     address: str = ""
     watchdog_timeout: float | None = None
 
     @classmethod
     def of(cls, environment: MutableMapping[str, str]) -> Self:
-        """As the environment describes it. Removes WATCHDOG_PID: after a hot upgrade another process is watched."""
+        """The service manager that the environment describes. Removes WATCHDOG_PID, because after a hot upgrade
+        another process is watched."""
         address = environment.get("NOTIFY_SOCKET", "")
-        is_watched = environment.pop("WATCHDOG_PID", str(os.getpid())) == str(os.getpid())
-        micros = environment.get("WATCHDOG_USEC", "")
-        is_unix = address.startswith(("/", "@"))  # other socket families are between virtual machines
-        return cls(address if is_unix else "", int(micros) / 1e6 if is_watched and micros.isdecimal() else None)
+        if not address.startswith(("/", "@")):  # other socket families are between virtual machines
+            address = ""
+        pid = str(os.getpid())
+        is_watched = environment.pop("WATCHDOG_PID", pid) == pid
+        microseconds = environment.get("WATCHDOG_USEC", "")
+        timeout = int(microseconds) / 1e6 if is_watched and microseconds.isdecimal() else None
+        return cls(address, timeout)
 
     def notify(self, **variables: object) -> None:
         """Sends all variables in one datagram. Never blocks and ignores errors: DNS answers matter more."""
         if not self.address:
             return
-        lines = "\n".join(f"{name}={' '.join(str(value).split())}" for name, value in variables.items())
+        lines = "\n".join(f"{name}={_on_one_line(value)}" for name, value in variables.items())
         path = "\0" + self.address[1:] if self.address.startswith("@") else self.address
         with suppress(OSError), socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as connection:
             connection.setblocking(False)
             connection.sendto(lines.encode(), path)
 
     def notify_reloading(self) -> None:
-        """A reload has begun; READY=1 ends it."""
+        """Reports that a reload has begun. READY=1 ends it."""
         self.notify(RELOADING=1, MONOTONIC_USEC=time.monotonic_ns() // 1000)
 
     async def run_watchdog(self) -> None:
@@ -59,3 +63,7 @@ def has_terminal() -> bool:
     except OSError:
         return False
     return True
+
+
+def _on_one_line(value: object) -> str:
+    return " ".join(str(value).split())

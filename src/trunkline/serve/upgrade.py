@@ -7,7 +7,7 @@
                                     ◄──  SERVING
     stops;              OWNER       ──►  reports to systemd from now on
 
-Until OWNER the old process can go on as before. A process that ends closes the channel. The queues of AF_XDP
+Until OWNER the old process can continue as before. A process that ends closes the channel. The queues of AF_XDP
 have one reader at a time: the new process reads them as soon as the old one has stopped its engine.
 """
 
@@ -26,8 +26,11 @@ from typing import Self
 from trunkline.engine import Engine
 from trunkline.serve.listening import InheritedSockets
 
-LOADED, TAKE_OVER, SERVING, OWNER = "here", "go", "answering", "yours"
-"""The messages. Their texts stay as they are: the other process may be another version."""
+# The messages. Their texts must not change, because the other process may be another version.
+LOADED = "here"
+TAKE_OVER = "go"
+SERVING = "answering"
+OWNER = "yours"
 
 START_TIMEOUT = 120.0
 """Seconds that a new process has until it serves; it usually needs one or two."""
@@ -37,7 +40,7 @@ STOP_TIMEOUT = 5.0
 
 
 class UpgradeFailed(Exception):
-    """The new process could not be started, exited, or did not serve in time; says which."""
+    """The new process could not be started, exited, or did not serve in time. The message says which."""
 
 
 class ProcessChannel:
@@ -50,7 +53,8 @@ class ProcessChannel:
     @classmethod
     async def over(cls, end: socket.socket) -> Self:
         """The channel over one end of a socket pair."""
-        return cls(*await asyncio.open_unix_connection(sock=end))
+        reader, writer = await asyncio.open_unix_connection(sock=end)
+        return cls(reader, writer)
 
     def send(self, message: str) -> None:
         """Sends a message. If the other process has ended, the next `receive` shows it."""
@@ -82,12 +86,12 @@ class NewProcess:
         await self._expect(LOADED)
 
     async def take_over(self) -> None:
-        """Lets it open the store, and returns when it serves. Raises UpgradeFailed."""
+        """Lets the new process open the store, and returns when it serves. Raises UpgradeFailed."""
         self._channel.send(TAKE_OVER)
         await self._expect(SERVING)
 
     def make_owner(self) -> None:
-        """From now on the new process alone is the node."""
+        """Tells the new process that it alone is the node from now on."""
         self._channel.send(OWNER)
 
     async def _expect(self, message: str) -> None:
@@ -98,7 +102,7 @@ class NewProcess:
             raise UpgradeFailed(f"the new process {self.pid} {_exit_reason(self._process.returncode)}")
 
     async def stop(self) -> None:
-        """Sends SIGTERM, and SIGKILL if it does not exit."""
+        """Sends SIGTERM, and SIGKILL if the process does not exit."""
         with suppress(ProcessLookupError):
             self._process.terminate()
         try:
@@ -120,10 +124,16 @@ async def start_new_process(
     """The new process, stopped again if the block fails. Raises UpgradeFailed when the block takes too long."""
     ours, theirs = socket.socketpair()
     with theirs:
-        secure, measured = (one.fileno() if one else None for one in (https, metrics))
-        dns = tuple(engine.sockets())
-        xdp = tuple(engine.xdp_sockets())
-        process = _start(InheritedSockets(dns, http.fileno(), theirs.fileno(), url_lock, secure, measured, xdp))
+        sockets = InheritedSockets(
+            dns=tuple(engine.sockets()),
+            http=http.fileno(),
+            channel=theirs.fileno(),
+            url_lock=url_lock,
+            https=https.fileno() if https else None,
+            metrics=metrics.fileno() if metrics else None,
+            xdp=tuple(engine.xdp_sockets()),
+        )
+        process = _start(sockets)
     new = NewProcess(process, await ProcessChannel.over(ours))
     try:
         async with asyncio.timeout(START_TIMEOUT):

@@ -60,13 +60,14 @@ class UrlFile:
             self._release()
 
     async def _write_when_free(self) -> None:
-        reason = ""
+        logged_error = ""
         while self.lock is None:
             try:
                 self.lock = await asyncio.to_thread(self._claim)
             except OSError as error:
-                if reason != (reason := str(error)):
-                    log.warning(f"commands need --url {self._url} to find this node: {reason}")
+                if str(error) != logged_error:
+                    logged_error = str(error)
+                    log.warning(f"commands need --url {self._url} to find this node: {error}")
                 await asyncio.sleep(RETRY_DELAY)
 
     def _claim(self) -> int:

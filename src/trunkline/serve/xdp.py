@@ -22,8 +22,11 @@ PROBLEM = "xdp"
 ZERO_COPY_MTU = 1500
 """With zero copy, all traffic of an interface is received into the engine's frames, which hold no jumbo frame."""
 
-INTERVAL, PAUSE = 5.0, 0.05
-"""Seconds between two looks at the interfaces, if the kernel reports no change, and at least."""
+UPDATE_INTERVAL = 5.0
+"""Seconds between two updates while the kernel reports no change."""
+
+MIN_UPDATE_INTERVAL = 0.05
+"""Minimum seconds between two updates."""
 
 
 class XdpInterfaces:
@@ -36,36 +39,36 @@ class XdpInterfaces:
         self.names = tuple(modes)
         self._failures: dict[str, Reason] = {}
         self.fallbacks: dict[str, str] = {}
-        """For each interface that is in generic mode although that was not requested: why, for the log."""
+        """Why interfaces are in generic mode although that was not requested, by interface. It is logged."""
 
     def open(self, inherited: Sequence[XdpSockets] = ()) -> None:
         """Takes over the inherited interfaces and closes their descriptors; attaches to the others, which needs
         privileges. Call it before the engine starts."""
-        given = {one.interface: one for one in inherited}
+        by_interface = {sockets.interface: sockets for sockets in inherited}
         for name in self.names:
             try:
-                failure = self._adopt(given[name]) if name in given else self._attach(name)
+                failure = self._adopt(by_interface[name]) if name in by_interface else self._attach(name)
             except OSError as error:
                 failure = _failure(error)
             if failure:
                 self._failures[name] = failure
-        for one in inherited:
-            for descriptor in one.descriptors:
+        for sockets in inherited:
+            for descriptor in sockets.descriptors:
                 os.close(descriptor)
         self.update()
 
-    def _adopt(self, given: XdpSockets) -> Reason | None:
+    def _adopt(self, sockets: XdpSockets) -> Reason | None:
         try:
-            self._engine.adopt_xdp(given)
+            self._engine.adopt_xdp(sockets)
         except OSError as error:
             return Reason("xdp_not_inherited", error=str(error))
         return None
 
     def _attach(self, name: str) -> Reason | None:
         links = interfaces.links()
-        link = next((one for one in links if one.name == name), None)
+        link = next((link for link in links if link.name == name), None)
         if link is None or not link.hardware or link.parent:
-            usable = tuple(one.name for one in links if one.hardware and not one.parent)
+            usable = tuple(other.name for other in links if other.hardware and not other.parent)
             return Reason("xdp_no_interface" if link is None else "xdp_not_ethernet", usable=usable or None)
         if link.has_filter:
             return Reason("xdp_taken")
@@ -93,75 +96,85 @@ class XdpInterfaces:
         """Has the engine take the queries to the machine's current addresses. Returns why it takes none from some
         interfaces."""
         failures = dict(self._failures)
-        for one in self._engine.xdp_sockets():
+        for attached in self._engine.xdp_sockets():
             try:
-                failure = self._select(one)
+                failure = self._select(attached)
             except OSError as error:
                 failure = Reason("xdp_failed", error=str(error))
             if failure:
-                failures[one.interface] = failure
+                failures[attached.interface] = failure
                 with suppress(OSError):
-                    self._engine.select_xdp(one.interface, [], 0)
-        found = [Reason("xdp_not_used", interface=name, cause=cause) for name, cause in failures.items()]
-        return several(found) if found else None
+                    self._engine.select_xdp(attached.interface, [], 0)
+        reasons = [Reason("xdp_not_used", interface=name, cause=cause) for name, cause in failures.items()]
+        return several(reasons) if reasons else None
 
     def _select(self, attached: XdpSockets) -> Reason | None:
-        links = {one.index: one for one in interfaces.links()}
+        links = {link.index: link for link in interfaces.links()}
         link = links.get(attached.number)
         if link is None or not link.has_filter:
             return Reason("xdp_detached")
         masters = list(_masters(link, links))
-        carriers = {one.index for one in (link, *masters)}
-        vlans = [one for one in links.values() if one.parent in carriers]
+        carriers = {other.index for other in (link, *masters)}
+        vlans = [other for other in links.values() if other.parent in carriers]
         # If the filter cannot see the tag of a query, the response leaves without it.
         if vlans and link.kind:
             return Reason("xdp_tags_hidden")  # whatever ethtool reports
         if vlans and interfaces.removes_vlan_tags(link.name):
             return Reason("xdp_tags_removed", interface=link.name)
-        found = destinations(link, [*masters, *vlans], self._dns, interfaces.usable_addresses())
-        if not found:
+        selected = destinations(link, [*masters, *vlans], self._dns, interfaces.usable_addresses())
+        if not selected:
             return Reason("xdp_no_address")
-        mtu = min(one.mtu for one in (link, *masters, *vlans))
-        self._engine.select_xdp(attached.interface, found if all(one.is_up for one in masters) else [], mtu)
+        mtu = min(other.mtu for other in (link, *masters, *vlans))
+        if not all(master.is_up for master in masters):
+            selected = []
+        self._engine.select_xdp(attached.interface, selected, mtu)
         return None
 
     async def follow(self, report: Callable[[Reason | None], None]) -> None:
-        """Until cancelled: updates after each change of interfaces or addresses, and reports the result."""
+        """Updates the engine after each change of interfaces or addresses, and reports the result, until cancelled."""
         import asyncio  # slow to import, and the first answers do not wait for it
 
         with interfaces.changes() as changes:
             while True:
                 report(await asyncio.to_thread(self.update))
                 with suppress(OSError):  # a timeout, or more changes than the socket holds
-                    await asyncio.wait_for(asyncio.get_running_loop().sock_recv(changes, 1), INTERVAL)
-                await asyncio.sleep(PAUSE)
+                    await asyncio.wait_for(asyncio.get_running_loop().sock_recv(changes, 1), UPDATE_INTERVAL)
+                await asyncio.sleep(MIN_UPDATE_INTERVAL)
                 with suppress(OSError):
                     while changes.recv(1):
                         pass
 
 
 def _masters(link: Link, links: Mapping[int, Link]) -> Iterator[Link]:
-    """The bond or bridge that the interface is part of, the one that this is part of, and so on."""
-    while link.master in links and (link := links[link.master]).kind in ("bond", "team", "bridge"):
-        yield link
+    """The bond or bridge that the interface is part of, then the master of that master, and so on."""
+    master = links.get(link.master)
+    while master and master.kind in ("bond", "team", "bridge"):
+        yield master
+        master = links.get(master.master)
 
 
 def destinations(
-    link: Link, above: Iterable[Link], dns: Iterable[tuple[str, int]], own: Iterable[IPv4Address | IPv6Address]
+    link: Link, above: Iterable[Link], dns: Iterable[tuple[str, int]], local: Iterable[IPv4Address | IPv6Address]
 ) -> list[XdpDestination]:
-    """Where the kernel would pass queries from this interface to the sockets at `dns`: at each of the machine's `own`
-    addresses that they cover, whichever interface has it, for this interface and for the bonds, bridges and VLANs
-    `above` it that are up."""
-    reachable = [one for one in dict.fromkeys(own) if not (one.is_loopback or one.is_link_local or one.is_multicast)]
-    listening = [(ip_address(host), port) for host, port in dns]
-    ways = (link, *(one for one in above if one.is_up and (one.vlan or not one.parent)))
-    return [
-        XdpDestination(hardware, vlan, str(address), port)
-        for hardware, vlan in dict.fromkeys((one.hardware, one.vlan) for one in ways)
-        for bound, port in listening
-        for address in reachable
-        if address == bound or (bound.is_unspecified and address.version == bound.version)
+    """The destinations for which the kernel would pass queries from this interface to the sockets at `dns`.
+
+    These are all `local` addresses that the sockets cover, whichever interface has them. Each is reached through this
+    interface, and through the bonds, bridges and VLANs `above` it that are up.
+    """
+    reachable = [
+        address
+        for address in dict.fromkeys(local)
+        if not (address.is_loopback or address.is_link_local or address.is_multicast)
     ]
+    endpoints = []
+    for host, port in dns:
+        bound = ip_address(host)
+        for address in reachable:
+            if address == bound or (bound.is_unspecified and address.version == bound.version):
+                endpoints.append((str(address), port))
+    usable_above = [upper for upper in above if upper.is_up and (upper.vlan or not upper.parent)]
+    paths = dict.fromkeys((path.hardware, path.vlan) for path in (link, *usable_above))
+    return [XdpDestination(hardware, vlan, address, port) for hardware, vlan in paths for address, port in endpoints]
 
 
 def _failure(error: OSError) -> Reason:

@@ -1,6 +1,6 @@
 """What a dynamic update does to a zone (RFC 2136 sections 3.2 and 3.4).
 
-It changes only records that came from updates. Those in the document of the zone belong to its operator.
+It changes only records that came from updates. The records in the zone's document belong to its operator.
 """
 
 from __future__ import annotations
@@ -28,13 +28,13 @@ from trunkline.documents.zones.zone import RecordSet, Zone
 
 Key = tuple[dns.name.Name, RdataType]
 
-SINGLE = frozenset({RdataType.CNAME, RdataType.DNAME})
+SINGLE_RECORD_TYPES = frozenset({RdataType.CNAME, RdataType.DNAME})
 """Types of which a name has one record: a new one replaces the old."""
 
-DELEGATING = frozenset({RdataType.NS, RdataType.DNAME})
+DELEGATING_TYPES = frozenset({RdataType.NS, RdataType.DNAME})
 """Types that answer for all names below, so that a name below the top of the zone can have only one of them."""
 
-OF_THE_APEX = frozenset({RdataType.SOA, RdataType.NS})
+APEX_TYPES = frozenset({RdataType.SOA, RdataType.NS})
 """Types that updates cannot delete at the top of a zone (RFC 2136 section 3.4.2.3)."""
 
 
@@ -49,51 +49,53 @@ class Served:
 
     def types(self, name: dns.name.Name) -> set[RdataType]:
         """The types at this name, also those that an access domain answers."""
-        found = {*self.zone.contents.sets.get(name, {}), *self.steered(name)}
-        return found | {RdataType.SOA} if name == self.zone.contents.origin else found
+        types = {*self.zone.contents.sets.get(name, {}), *self.steered(name)}
+        if name == self.zone.contents.origin:
+            types.add(RdataType.SOA)
+        return types
 
     def steered(self, name: dns.name.Name, *, disabled: bool = False) -> Iterator[RdataType]:
-        """The types of the access domains of this name; with `disabled` also of those that do not answer."""
+        """The types of the access domains of this name. With `disabled`, disabled access domains count too."""
         for type_ in ANSWERS_WITH:
             domain = self.config.access_domains.get(f"{to_text(name)}/{type_}")
             if domain and (domain.enabled or disabled):
                 yield RdataType[type_]
 
     def rdatas(self, name: dns.name.Name, type_: RdataType) -> set[dns.rdata.Rdata]:
-        """The records of the zone."""
+        """The zone's records of that name and type."""
         if type_ == RdataType.SOA and name == self.zone.contents.origin and self.soa:
             return {self.soa}
-        found = self.zone.contents.sets.get(name, {}).get(type_)
-        return {*found.rdatas} if found else set()
+        record_set = self.zone.contents.sets.get(name, {}).get(type_)
+        return set(record_set.rdatas) if record_set else set()
 
 
 def check_prerequisites(update: UpdateMessage, served: Served) -> None:
-    """Raises UpdateRefused if one is not met. Names that access domains answer count as present."""
+    """Raises UpdateRefused if a prerequisite is not met. Names that access domains answer count as present."""
     origin = served.zone.contents.origin
     wanted: dict[Key, set[dns.rdata.Rdata]] = {}
-    for one in update.prerequisite:
-        name = _owner(one, origin)
-        type_ = one.rdtype
-        if one.deleting is None:  # a set with exactly these data
-            wanted.setdefault((name, type_), set()).update(one)
+    for prerequisite in update.prerequisite:
+        name = _owner(prerequisite, origin)
+        type_ = prerequisite.rdtype
+        if prerequisite.deleting is None:  # a set with exactly these data
+            wanted.setdefault((name, type_), set()).update(prerequisite)
             continue
         types = served.types(name)
         exists = bool(types) if type_ == RdataType.ANY else type_ in types
-        if one.deleting == RdataClass.ANY and not exists:
-            raise _unmet(Rcode.NXDOMAIN if type_ == RdataType.ANY else Rcode.NXRRSET, one)
-        if one.deleting == RdataClass.NONE and exists:
-            raise _unmet(Rcode.YXDOMAIN if type_ == RdataType.ANY else Rcode.YXRRSET, one)
+        if prerequisite.deleting == RdataClass.ANY and not exists:
+            raise _unmet(Rcode.NXDOMAIN if type_ == RdataType.ANY else Rcode.NXRRSET, prerequisite)
+        if prerequisite.deleting == RdataClass.NONE and exists:
+            raise _unmet(Rcode.YXDOMAIN if type_ == RdataType.ANY else Rcode.YXRRSET, prerequisite)
     for (name, type_), rdatas in wanted.items():
         if served.rdatas(name, type_) != rdatas:
             raise UpdateRefused(
-                Rcode.NXRRSET, f"{to_text(name)} has other {_names([type_])} records than the client expects"
+                Rcode.NXRRSET, f"{to_text(name)} has other {_type_names([type_])} records than the client expects"
             )
 
 
 class ChangedRecords:
-    """The dynamic records of a zone after an update: `sets` has those of the names that it changes.
+    """The dynamic records of a zone after an update. `sets` has the records of the names that the update changes.
 
-    `ignored` says which records of the message are not written although the others are, because the RFC wants that.
+    `ignored` describes the records of the message that the RFC requires to be skipped, while the others are written.
     """
 
     def __init__(self, update: UpdateMessage, served: Served, permissions: Sequence[UpdatePermission]) -> None:
@@ -103,38 +105,38 @@ class ChangedRecords:
         self._served = served
         self._permissions = permissions
         self._origin = zone.own_contents.origin
-        self._own = zone.own_contents.sets
+        self._configured = zone.own_contents.sets
         self._dynamic = zone.dynamic_contents
         self.sets: dict[dns.name.Name, Mapping[RdataType, ParsedRecordSet]] = {}
-        for one in update.update:
-            name = _owner(one, self._origin)
-            if one.deleting is None:
-                self._add(name, one)
-            elif one.deleting == RdataClass.NONE:
-                self._delete(name, one.rdtype, one)
-            elif one.rdtype == RdataType.ANY:
+        for rrset in update.update:
+            name = _owner(rrset, self._origin)
+            if rrset.deleting is None:
+                self._add(name, rrset)
+            elif rrset.deleting == RdataClass.NONE:
+                self._delete(name, rrset.rdtype, rrset)
+            elif rrset.rdtype == RdataType.ANY:
                 self._delete_name(name)
             else:
-                self._delete(name, one.rdtype)
+                self._delete(name, rrset.rdtype)
         self.sets = {name: types for name, types in self.sets.items() if types != self._dynamic.sets.get(name, {})}
 
     def _add(self, name: dns.name.Name, added: RRset) -> None:
-        """Adds a record, and gives its set the new TTL. One that the document has is present already."""
+        """Adds a record, and gives its set the new TTL. A record that the zone's document has counts as present."""
         type_ = added.rdtype
-        if why := self._why_ignored(name, added):
+        if reason := self._reason_to_ignore(name, added):
             self._require_permission(name)
-            self.ignored.append(f"the {_names([type_])} record of {to_text(name)}: {why}")
+            self.ignored.append(f"the {_type_names([type_])} record of {to_text(name)}: {reason}")
             return
         self._require_permission(name, type_)
-        own = self._own_rdatas(name, type_)
-        if {*added} <= own:
+        configured = self._configured_rdatas(name, type_)
+        if set(added) <= configured:
             return
-        if own and type_ in SINGLE:
-            raise _of_document(name, type_)
-        kept = [one for one in self._rdatas(name, type_) if not _replaces(added[0], one)]
-        self._put(name, type_, added.ttl, dict.fromkeys((*kept, *added)))
+        if configured and type_ in SINGLE_RECORD_TYPES:
+            raise _configured_error(name, type_)
+        remaining = [rdata for rdata in self._dynamic_rdatas(name, type_) if not _replaces(added[0], rdata)]
+        self._put(name, type_, added.ttl, dict.fromkeys((*remaining, *added)))
 
-    def _why_ignored(self, name: dns.name.Name, added: RRset) -> str:
+    def _reason_to_ignore(self, name: dns.name.Name, added: RRset) -> str:
         """Why the record is not written (RFC 2136 section 3.4.2.2, RFC 6672 section 5.2); "" if it is."""
         type_ = added.rdtype
         if type_ == RdataType.SOA and name != self._origin:
@@ -145,96 +147,100 @@ class ChangedRecords:
         present = self._types(name)
         if type_ == RdataType.CNAME:
             others = {*present, *self._served.steered(name, disabled=True)} - ALLOWED_WITH_CNAME
-            return f"the name has {_names(others)} records, and a CNAME must be alone" if others else ""
+            return f"the name has {_type_names(others)} records, and a CNAME must be alone" if others else ""
         if RdataType.CNAME in present and type_ not in ALLOWED_WITH_CNAME:
             return "the name has a CNAME, which must be alone"
-        if name != self._origin and type_ in DELEGATING and present & DELEGATING - {type_}:
+        if name != self._origin and type_ in DELEGATING_TYPES and present & (DELEGATING_TYPES - {type_}):
             return "a name cannot have both NS and DNAME records"
         return ""
 
     def _delete(self, name: dns.name.Name, type_: RdataType, deleted: Iterable[dns.rdata.Rdata] | None = None) -> None:
-        """Deletes these records, or without them the whole set. What does not exist is deleted already."""
-        own = self._own_rdatas(name, type_)
-        present = self._rdatas(name, type_)
-        unwanted = {*own, *present} if deleted is None else {*deleted}
-        if name == self._origin and type_ in OF_THE_APEX and (deleted is None or not own - unwanted):
+        """Deletes these records or, without `deleted`, the whole set. Records that do not exist are no error."""
+        configured = self._configured_rdatas(name, type_)
+        dynamic = self._dynamic_rdatas(name, type_)
+        unwanted = {*configured, *dynamic} if deleted is None else set(deleted)
+        if name == self._origin and type_ in APEX_TYPES and configured <= unwanted:
             self._require_permission(name)
             return
         self._require_permission(name, type_)
-        if own & unwanted:
-            raise _of_document(name, type_)
-        if rest := [one for one in present if one not in unwanted]:
-            self._put(name, type_, self._at(name)[type_].ttl, rest)
-        elif present:
-            self.sets[name] = {one: found for one, found in self._at(name).items() if one != type_}
+        if configured & unwanted:
+            raise _configured_error(name, type_)
+        sets = self._dynamic_sets(name)
+        if remaining := [rdata for rdata in dynamic if rdata not in unwanted]:
+            self._put(name, type_, sets[type_].ttl, remaining)
+        elif dynamic:
+            self.sets[name] = {other: record_set for other, record_set in sets.items() if other != type_}
 
     def _delete_name(self, name: dns.name.Name) -> None:
         """Deletes all records of the name, except those that a zone needs."""
         self._require_permission(name)
-        for type_ in sorted({*self._own.get(name, {}), *self._at(name)}):
+        for type_ in sorted({*self._configured.get(name, {}), *self._dynamic_sets(name)}):
             self._delete(name, type_)
 
     def _put(self, name: dns.name.Name, type_: RdataType, ttl: int | None, rdatas: Iterable[dns.rdata.Rdata]) -> None:
-        data = tuple(one.to_text() for one in rdatas)
+        data = tuple(rdata.to_text() for rdata in rdatas)
         record = RecordSet(name=to_text(name) + ".", type=dns.rdatatype.to_text(type_), ttl=ttl, data=data)
         try:
-            found = read_dynamic_set(self._dynamic, self._served.zone.ttl, record.compact())
+            parsed = read_dynamic_set(self._dynamic, self._served.zone.ttl, record.compact())
         except InvalidRecord as error:
             raise UpdateRefused(Rcode.REFUSED, str(error.problem.reason)) from None
-        self.sets[name] = {**self._at(name), type_: found}
+        self.sets[name] = {**self._dynamic_sets(name), type_: parsed}
 
-    def _at(self, name: dns.name.Name) -> Mapping[RdataType, ParsedRecordSet]:
-        """The dynamic records of this name after the part of the update that is executed."""
-        found = self.sets.get(name)
-        return self._dynamic.sets.get(name, {}) if found is None else found
+    def _dynamic_sets(self, name: dns.name.Name) -> Mapping[RdataType, ParsedRecordSet]:
+        """The dynamic records of this name, after the part of the update that has been executed."""
+        if name in self.sets:
+            return self.sets[name]
+        return self._dynamic.sets.get(name, {})
 
     def _types(self, name: dns.name.Name) -> set[RdataType]:
-        """The types at this name after the part of the update that is executed."""
-        apex = {RdataType.SOA} if name == self._origin else set[RdataType]()
-        return {*self._own.get(name, {}), *self._at(name), *self._served.steered(name), *apex}
+        """The types at this name, after the part of the update that has been executed."""
+        types = {*self._configured.get(name, {}), *self._dynamic_sets(name), *self._served.steered(name)}
+        if name == self._origin:
+            types.add(RdataType.SOA)
+        return types
 
-    def _own_rdatas(self, name: dns.name.Name, type_: RdataType) -> set[dns.rdata.Rdata]:
-        found: ParsedRecordSet | None = self._own.get(name, {}).get(type_)
-        return {*found.rdatas} if found else set()
+    def _configured_rdatas(self, name: dns.name.Name, type_: RdataType) -> set[dns.rdata.Rdata]:
+        record_set = self._configured.get(name, {}).get(type_)
+        return set(record_set.rdatas) if record_set else set()
 
-    def _rdatas(self, name: dns.name.Name, type_: RdataType) -> list[dns.rdata.Rdata]:
-        found = self._at(name).get(type_)
-        return [*found.rdatas] if found else []
+    def _dynamic_rdatas(self, name: dns.name.Name, type_: RdataType) -> list[dns.rdata.Rdata]:
+        record_set = self._dynamic_sets(name).get(type_)
+        return list(record_set.rdatas) if record_set else []
 
     def _require_permission(self, name: dns.name.Name, type_: RdataType | None = None) -> None:
-        """Without a type only for the name."""
+        """Raises UpdateRefused unless the key may change that type at the name or, without a type, the name."""
         if not may_change(self._permissions, name, type_, self._origin):
             at_apex = name == self._origin and type_ == RdataType.NS
-            what = f"{dns.rdatatype.to_text(type_)} records of {to_text(name)}" if type_ else to_text(name)
+            subject = f"{dns.rdatatype.to_text(type_)} records of {to_text(name)}" if type_ else to_text(name)
             remedy = "change them in its configuration" if at_apex else "add its name or type to `updates` of the zone"
-            raise UpdateRefused(Rcode.REFUSED, f"this key may not change {what}", remedy)
+            raise UpdateRefused(Rcode.REFUSED, f"this key may not change {subject}", remedy)
 
 
 def _replaces(added: dns.rdata.Rdata, present: dns.rdata.Rdata) -> bool:
-    """Whether the new record takes the place of the old one (RFC 2136 section 3.4.2.2)."""
+    """Whether the new record replaces the old one (RFC 2136 section 3.4.2.2)."""
     if added.rdtype == RdataType.WKS:
         return (added.address, added.protocol) == (present.address, present.protocol)  # type: ignore[attr-defined]
-    return added.rdtype in SINGLE
+    return added.rdtype in SINGLE_RECORD_TYPES
 
 
-def _names(types: Iterable[RdataType]) -> str:
+def _type_names(types: Iterable[RdataType]) -> str:
     return ", ".join(sorted(map(dns.rdatatype.to_text, types)))
 
 
-def _of_document(name: dns.name.Name, type_: RdataType) -> UpdateRefused:
+def _configured_error(name: dns.name.Name, type_: RdataType) -> UpdateRefused:
     return UpdateRefused(
         Rcode.REFUSED,
-        f"the {_names([type_])} records of {to_text(name)} are in the configuration of the zone, and updates change "
-        "only what came from updates",
+        f"the {_type_names([type_])} records of {to_text(name)} are in the configuration of the zone, and updates "
+        "change only what came from updates",
         "change them in the configuration",
     )
 
 
-def _owner(one: RRset, origin: dns.name.Name) -> dns.name.Name:
-    if not one.name.is_subdomain(origin):
-        raise UpdateRefused(Rcode.NOTZONE, f"{to_text(one.name)} is not in the zone {to_text(origin)}")
-    return one.name.canonicalize()
+def _owner(rrset: RRset, origin: dns.name.Name) -> dns.name.Name:
+    if not rrset.name.is_subdomain(origin):
+        raise UpdateRefused(Rcode.NOTZONE, f"{to_text(rrset.name)} is not in the zone {to_text(origin)}")
+    return rrset.name.canonicalize()
 
 
-def _unmet(rcode: Rcode, one: RRset) -> UpdateRefused:
-    return UpdateRefused(rcode, f"a prerequisite on {to_text(one.name)} is not met")
+def _unmet(rcode: Rcode, prerequisite: RRset) -> UpdateRefused:
+    return UpdateRefused(rcode, f"a prerequisite on {to_text(prerequisite.name)} is not met")

@@ -1,5 +1,5 @@
-"""Has each request answered by the part for its kind. NOTIFY (RFC 1996) is answered here: a primary server says that a
-zone has changed."""
+"""Passes each request to the module for its kind. This module itself answers NOTIFY (RFC 1996), with which a primary
+server says that a zone has changed."""
 
 from __future__ import annotations
 
@@ -9,9 +9,8 @@ from functools import partial
 import dns.exception
 from dns.rcode import Rcode
 
-from trunkline.control.dns_requests import dispatch as notify
 from trunkline.control.dns_requests import transfer
-from trunkline.control.dns_requests.message import error_response, kind_of, zone_of
+from trunkline.control.dns_requests.message import error_response, kind_of, rcode_of, zone_of
 from trunkline.control.dns_requests.transfer import Copies
 from trunkline.control.dns_requests.tsig import Keys, NotAccepted, verify
 from trunkline.control.dns_requests.update import Updates
@@ -27,13 +26,13 @@ may be malformed after the question."""
 
 
 class Dispatch:
-    """`notified` is called with each zone that a primary server has changed."""
+    """Answers the requests of one node. `notified` is called with each zone that a primary server has changed."""
 
     def __init__(self, node: Node, notified: Callable[[str], None]) -> None:
         self._node = node
         self._keys = Keys(node)
-        self._parts: Mapping[RequestKinds, Respond] = {
-            RequestKinds.NOTIFY: _single(partial(notify.respond, notified=notified)),
+        self._responders: Mapping[RequestKinds, Respond] = {
+            RequestKinds.NOTIFY: _single(partial(_respond_to_notify, notified=notified)),
             RequestKinds.UPDATE: _single(Updates().respond),
             RequestKinds.TRANSFER: partial(transfer.respond, copies=Copies(node), keys=self._keys),
         }
@@ -45,7 +44,7 @@ class Dispatch:
         is_first = True
         async for response in self._responses(message, client, transport):
             if is_first:
-                engine.include(transport, response[3] & 0x0F)
+                engine.include(transport, rcode_of(response))
                 is_first = False
             yield response
 
@@ -55,13 +54,13 @@ class Dispatch:
             return None  # the client tries again
         response = self._keys.sign(query, answer)
         engine = self._node.engine
-        if (code := response[3] & 0x0F) != (counted := answer[3] & 0x0F):
-            engine.exclude("udp", CODES[counted])
-            engine.include("udp", code)
+        if rcode_of(response) != rcode_of(answer):
+            engine.exclude("udp", CODES[rcode_of(answer)])
+            engine.include("udp", rcode_of(response))
         return response
 
     async def _responses(self, message: bytes, client: str, transport: str) -> AsyncIterator[bytes]:
-        respond = self._parts.get(kind_of(message))
+        respond = self._responders.get(kind_of(message))
         if respond is None:
             if answer := self._node.engine.answer(message, client, tcp=transport == "tcp"):
                 yield self._keys.sign(message, answer)
@@ -83,7 +82,7 @@ class Dispatch:
 
 
 def _single(respond: Callable[[Node, bytes, str], Awaitable[bytes | None]]) -> Respond:
-    """For parts that give one response, or none."""
+    """Adapts a function that returns at most one response."""
 
     async def responses(node: Node, message: bytes, client: str, _: str) -> AsyncIterator[bytes]:
         if response := await respond(node, message, client):
@@ -92,12 +91,12 @@ def _single(respond: Callable[[Node, bytes, str], Awaitable[bytes | None]]) -> R
     return responses
 
 
-async def respond(node: Node, message: bytes, client: str, *, notified: Callable[[str], None]) -> bytes:
-    """Calls `notified` with the zone if one of its primary servers sent the message, or someone who has its key."""
+async def _respond_to_notify(node: Node, message: bytes, client: str, *, notified: Callable[[str], None]) -> bytes:
+    """Calls `notified` with the zone if the message is from one of its primary servers, or is signed with its key."""
     zone = node.config.zones[zone_of(message) or ""]
     if not zone.primaries:
         return error_response(message, Rcode.NOTAUTH)
-    is_primary = client in {read_primary(one)[0] for one in zone.primaries}
+    is_primary = client in {address for address, _ in map(read_primary, zone.primaries)}
     if not (is_primary or zone.tsig):
         return error_response(message, Rcode.REFUSED)
     try:

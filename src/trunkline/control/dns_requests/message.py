@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import struct
+
 import dns.exception
 import dns.name
 from dns.opcode import Opcode
@@ -14,14 +16,16 @@ from trunkline.snapshot.snapshot import RequestKinds
 HEADER = 12
 """The length of the header, after which the question begins."""
 
-_RESPONSE, _OPCODE, _RECURSION_DESIRED = 0x80, 0x78, 0x01
-"""Bits in the third byte."""
+# Bits in the third byte of the header.
+_RESPONSE = 0x80
+_OPCODE = 0x78
+_RECURSION_DESIRED = 0x01
 
 _BY_OPCODE: dict[int, RequestKinds] = {Opcode.NOTIFY: RequestKinds.NOTIFY, Opcode.UPDATE: RequestKinds.UPDATE}
 
 
 def kind_of(message: bytes) -> RequestKinds:
-    """The kind of request; none for everything that the engine answers."""
+    """The kind of request; NONE for everything that the engine answers."""
     if len(message) < HEADER or message[2] & _RESPONSE:
         return RequestKinds.NONE
     opcode = (message[2] & _OPCODE) >> 3
@@ -32,34 +36,44 @@ def kind_of(message: bytes) -> RequestKinds:
     return RequestKinds.TRANSFER if type_ in (RdataType.AXFR, RdataType.IXFR) else RequestKinds.NONE
 
 
+def rcode_of(message: bytes) -> int:
+    """The response code in the header."""
+    return message[3] & 0x0F
+
+
 def question_of(message: bytes) -> bytes:
-    """The first question; nothing if there is none that can be read. UPDATE has its zone there."""
+    """The only question of a message; empty if there is none that can be read. In an UPDATE it names the zone."""
     try:
         _, length = dns.name.from_wire(message, HEADER)
     except dns.exception.DNSException:
         return b""
     question = message[HEADER : HEADER + length + 4]
-    return question if len(question) == length + 4 and message[4:6] == b"\0\1" else b""
+    is_complete = len(question) == length + 4
+    is_only_question = message[4:6] == b"\0\1"
+    return question if is_complete and is_only_question else b""
 
 
-def after_name(message: bytes, at: int) -> int:
-    """The offset after the name that begins at `at`. Raises IndexError."""
-    while length := message[at]:
+def after_name(message: bytes, offset: int) -> int:
+    """The offset after the name that begins at `offset`. Raises IndexError."""
+    while length := message[offset]:
         if length >= 0xC0:  # a pointer to the rest of the name
-            return at + 2
-        at += length + 1
-    return at + 1
+            return offset + 2
+        offset += length + 1
+    return offset + 1
 
 
 def zone_of(message: bytes) -> str | None:
     """The name in the question, as in documents."""
     if not question_of(message):
         return None
-    return to_text(dns.name.from_wire(message, HEADER)[0])
+    name, _ = dns.name.from_wire(message, HEADER)
+    return to_text(name)
 
 
 def error_response(message: bytes, rcode: Rcode, opt: bytes = b"") -> bytes:
-    """A response without records, except for the OPT record `opt`. The message has a header."""
+    """A response without records, except for the OPT record `opt`. The message must have a complete header."""
     question = question_of(message)
-    flags = bytes([_RESPONSE | message[2] & (_OPCODE | _RECURSION_DESIRED), rcode])
-    return message[:2] + flags + bytes([0, bool(question)]) + bytes(5) + bytes([bool(opt)]) + question + opt
+    copied_flags = message[2] & (_OPCODE | _RECURSION_DESIRED)
+    flags = bytes([_RESPONSE | copied_flags, rcode])
+    counts = struct.pack("!HHHH", 1 if question else 0, 0, 0, 1 if opt else 0)
+    return message[:2] + flags + counts + question + opt

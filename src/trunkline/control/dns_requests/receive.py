@@ -1,5 +1,5 @@
 """Takes requests from the engine: messages that are not queries, signed queries with their answers, and TCP connections
-on which a request arrived. These are answered here to their end, ordinary queries too."""
+on which a request arrived. Such a connection is served until it closes, including its ordinary queries."""
 
 from __future__ import annotations
 
@@ -13,25 +13,28 @@ from trunkline.engine import Request
 from trunkline.node.node import Node
 from trunkline.runtime.supervise import note_internal_error
 
-AT_ONCE = 64
+MAX_UDP_REQUESTS = 64
 """Requests over UDP that are answered at the same time. Further ones are ignored, and their clients send them again."""
 
-MOST, MAX_PER_CLIENT = 64, 16
-"""The largest number of connections, and of those from one address."""
+MAX_CONNECTIONS = 64
+"""TCP connections that are served at the same time."""
+
+MAX_CONNECTIONS_PER_CLIENT = 16
+"""TCP connections from one address."""
 
 SEND_TIMEOUT = 30.0
 """Seconds that a client may take to receive a part of a response."""
 
-INTERVAL = 0.001
+MESSAGE_INTERVAL = 0.001
 """Seconds between two messages, for each open connection: at most a thousand a second are answered, so that a flood
 leaves time for everything else."""
 
-SIGNED_INTERVAL = INTERVAL / 4
+SIGNED_INTERVAL = MESSAGE_INTERVAL / 4
 """Seconds between two signed queries over UDP, which take less time than others."""
 
 
 class DnsRequests:
-    """Answers them. `notified` is called with each zone that a primary server has changed."""
+    """Answers the requests of one node. `notified` is called with each zone that a primary server has changed."""
 
     def __init__(self, node: Node, notified: Callable[[str], None]) -> None:
         self._node = node
@@ -40,7 +43,7 @@ class DnsRequests:
         self._under_way = 0
 
     async def run(self) -> None:
-        """Until cancelled."""
+        """Runs until cancelled."""
         engine = self._node.engine
         loop = asyncio.get_running_loop()
         arrived = asyncio.Event()
@@ -54,18 +57,18 @@ class DnsRequests:
                     loop.remove_reader(descriptor)
                 arrived.clear()
                 datagrams, connections = engine.take_requests()
-                signed = [one for one in datagrams if one.answer]
+                signed = [request for request in datagrams if request.answer]
                 for request in datagrams:
                     if request.answer:
                         self._sign(request)
-                    elif self._under_way < AT_ONCE:
+                    elif self._under_way < MAX_UDP_REQUESTS:
                         self._under_way += 1
                         group.create_task(self._respond(request))
-                for one in connections:
-                    connection = socket.socket(fileno=one.descriptor)
-                    group.create_task(self._connections.answer(connection, one.client, one.received))
+                for accepted in connections:
+                    connection = socket.socket(fileno=accepted.descriptor)
+                    group.create_task(self._connections.answer(connection, accepted.client, accepted.received))
                 others = len(datagrams) - len(signed) + len(connections)
-                await asyncio.sleep(SIGNED_INTERVAL * len(signed) + INTERVAL * others)
+                await asyncio.sleep(SIGNED_INTERVAL * len(signed) + MESSAGE_INTERVAL * others)
 
     def _sign(self, request: Request) -> None:
         try:
@@ -87,14 +90,14 @@ class DnsRequests:
 
 
 class Connections:
-    """If there are too many, one whose client has no request under way is closed."""
+    """Serves TCP connections. If there are too many, one that waits for its next request is closed."""
 
     def __init__(self, node: Node, dispatch: Dispatch) -> None:
         self._node = node
         self._dispatch = dispatch
         self._clients: dict[asyncio.Task[None] | None, str] = {}
         self._idle: dict[asyncio.Task[None] | None, None] = {}
-        """Those that wait for a message, the longest first."""
+        """The connections that wait for a message, ordered by how long they have waited, the longest first."""
 
     async def answer(self, connection: socket.socket, client: str, received: bytes) -> None:
         """Returns when the connection is closed. `received` was read from it before."""
@@ -128,7 +131,8 @@ class Connections:
         task = asyncio.current_task()
         self._idle[task] = None
         async with asyncio.timeout(self._node.config.settings.dns.tcp_idle):
-            message = await reader.readexactly(int.from_bytes(await reader.readexactly(2)))
+            length = int.from_bytes(await reader.readexactly(2))
+            message = await reader.readexactly(length)
         self._idle.pop(task, None)
         is_answered = False
         async for response in self._dispatch.responses(message, client, "tcp"):
@@ -136,20 +140,20 @@ class Connections:
             async with asyncio.timeout(SEND_TIMEOUT):
                 await writer.drain()
             is_answered = True
-        await asyncio.sleep(INTERVAL * len(self._clients))
+        await asyncio.sleep(MESSAGE_INTERVAL * len(self._clients))
         return is_answered
 
     def _make_room(self, client: str) -> bool:
-        """Returns False if all connections are in use."""
-        of_client = {task for task, one in self._clients.items() if one == client}
-        among: Container[asyncio.Task[None] | None]
-        if len(of_client) >= MAX_PER_CLIENT:
-            among = of_client
-        elif len(self._clients) >= MOST:
-            among = self._clients
+        """Closes an idle connection if a limit is reached. Returns False if none is idle."""
+        of_client = {task for task, address in self._clients.items() if address == client}
+        candidates: Container[asyncio.Task[None] | None]
+        if len(of_client) >= MAX_CONNECTIONS_PER_CLIENT:
+            candidates = of_client
+        elif len(self._clients) >= MAX_CONNECTIONS:
+            candidates = self._clients
         else:
             return True
-        task = next((one for one in self._idle if one in among), None)
+        task = next((idle for idle in self._idle if idle in candidates), None)
         if task is None:
             return False
         self._idle.pop(task)

@@ -1,16 +1,18 @@
 """Sends zones to other name servers: whole (AXFR, RFC 5936), or the changes since a serial (IXFR, RFC 1995).
 
-Over UDP there is only IXFR. If the response does not fit, it has only the SOA record, and the client comes over TCP.
-The copies that other servers have transferred lately are kept, so that they get only the changes next time.
+Over UDP there is only IXFR. If the response does not fit, it has only the SOA record, and the client retries over TCP.
+The copies that other servers have transferred recently are kept, so that they get only the changes next time.
 """
 
 from __future__ import annotations
 
 import asyncio
+import struct
 from collections import defaultdict
 from collections.abc import AsyncIterator, Iterable, Sequence
 from dataclasses import dataclass, field, replace
 
+import dns.flags
 import dns.message
 import dns.name
 from dns.rcode import Rcode
@@ -32,16 +34,20 @@ from trunkline.snapshot.zone_copy import ZoneCopy, copy_zone
 MESSAGE_SIZE = 32_000
 """Bytes of records in a message. It also has a question, and perhaps a signature."""
 
-MIN_PAYLOAD, MAX_PAYLOAD = 512, 1232
-"""Limits of a response over UDP. Within them, a client says how many bytes it accepts."""
+MIN_PAYLOAD = 512
+"""Bytes of a response over UDP that every client accepts."""
+
+MAX_PAYLOAD = 1232
+"""Maximum bytes of a response over UDP, even if the client accepts more."""
 
 _OPT = b"\0" + int(RdataType.OPT).to_bytes(2) + MAX_PAYLOAD.to_bytes(2) + bytes(6)
 """EDNS without options, for clients that use it (RFC 6891 section 6.1.1)."""
 
-KEPT = 4
-"""Copies of a zone that are kept, the newest first."""
+MAX_COPIES = 4
+"""Copies of a zone that are kept."""
 
-STEP = 1000
+RECORDS_AT_ONCE = 1000
+"""Records that are added to a set before other threads may run."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,16 +59,23 @@ class _Request:
 
     def fits(self, records: Iterable[bytes], payload: int) -> bool:
         """Whether the response with these records is short enough for a client that accepts `payload` bytes."""
-        others = HEADER + len(self.question) + (len(_OPT) if self.has_edns else 0)
-        others += self.signature.size if self.signature else 0
-        spare = min(max(payload, MIN_PAYLOAD), MAX_PAYLOAD) - others
-        return all((spare := spare - len(one)) >= 0 for one in records)
+        overhead = HEADER + len(self.question)
+        if self.has_edns:
+            overhead += len(_OPT)
+        if self.signature:
+            overhead += self.signature.size
+        room = min(max(payload, MIN_PAYLOAD), MAX_PAYLOAD) - overhead
+        for record in records:
+            room -= len(record)
+            if room < 0:
+                return False
+        return True
 
 
 async def respond(
     node: Node, message: bytes, client: str, transport: str, *, copies: Copies, keys: Keys
 ) -> AsyncIterator[bytes]:
-    """The messages of the response to the client with that IP address. `copies` are those of this node."""
+    """The messages of the response to the client with that IP address."""
     name = zone_of(message) or ""
     try:
         zone = node.compiled_config.zones[name]
@@ -74,8 +87,9 @@ async def respond(
     except NotAccepted as refused:
         yield refused.response
         return
-    permissions = [one for one in zone.updates if signature and one.key == signature.key]
-    sees_all = may_transfer(zone, client, signature) or any(not (one.names or one.types) for one in permissions)
+    permissions = [permission for permission in zone.updates if signature and permission.key == signature.key]
+    may_change_all = any(not (permission.names or permission.types) for permission in permissions)
+    sees_all = may_change_all or may_transfer(zone, client, signature)
     is_allowed = sees_all or bool(permissions)
     copy = await copies.present(name) if is_allowed else None
     if copy is None:
@@ -89,8 +103,8 @@ async def respond(
     records = await _records(copies, name, copy, _serial_in(query))
     if transport == "udp" and not request.fits(records, query.payload):
         records = [copy.soa]
-    for one in _messages(request, records):
-        yield one
+    for response in _messages(request, records):
+        yield response
         await asyncio.sleep(0)  # a large zone must not delay health checks
 
 
@@ -98,26 +112,26 @@ def may_transfer(zone: Zone, client: str, signature: Signature | None) -> bool:
     """Whether this is a secondary server: by its key, or by its address if the zone has no key."""
     if zone.tsig:
         return bool(signature and zone.secondaries and signature.key == zone.tsig)
-    return any(read_primary(one)[0] == client for one in zone.secondaries)
+    return any(address == client for address, _ in map(read_primary, zone.secondaries))
 
 
 def _restricted(copy: ZoneCopy, zone: Zone, permissions: Sequence[UpdatePermission]) -> ZoneCopy:
-    """The records that a tool with these permissions may change: ExternalDNS finds its own ones by a transfer."""
+    """The records that a tool with these permissions may change: ExternalDNS finds its records through a transfer."""
     origin = zone.contents.origin
-    before = bytes(HEADER) + to_wire(origin)  # the names of records end with a pointer to it
+    prefix = bytes(HEADER) + to_wire(origin)  # the names of records end with a pointer to it
     parts = parts_of_names(permissions, origin)
-    known: dict[bytes, bool] = {}
+    is_permitted: dict[bytes, bool] = {}
 
     def is_changeable(record: bytes) -> bool:
         if not any(part in record for part in parts):
             return False
         end = after_name(record, 0)
         name_and_type = record[: end + 2]
-        if name_and_type not in known:
-            name, _ = dns.name.from_wire(before + record[:end], len(before))
+        if name_and_type not in is_permitted:
+            name, _ = dns.name.from_wire(prefix + record[:end], len(prefix))
             type_ = RdataType.make(int.from_bytes(record[end : end + 2]))
-            known[name_and_type] = may_change(permissions, name, type_, origin)
-        return known[name_and_type]
+            is_permitted[name_and_type] = may_change(permissions, name, type_, origin)
+        return is_permitted[name_and_type]
 
     return replace(copy, records=tuple(filter(is_changeable, copy.records)))
 
@@ -126,51 +140,54 @@ def _serial_in(query: dns.message.Message) -> int | None:
     """The serial of the client's records (RFC 1995 section 3); None if it wants all."""
     if query.question[0].rdtype != RdataType.IXFR:
         return None
-    found = [one for one in query.authority if one.rdtype == RdataType.SOA]
-    return int(found[0][0].serial) if found else None
+    soa_sets = [rrset for rrset in query.authority if rrset.rdtype == RdataType.SOA]
+    if not soa_sets:
+        return None
+    soa, *_ = soa_sets[0]
+    return int(soa.serial)
 
 
 async def _records(copies: Copies, name: str, copy: ZoneCopy, serial: int | None) -> Sequence[bytes]:
-    """The answer section. Clients that have the present serial get only that."""
+    """The answer section. A client that has the current serial gets only the SOA record."""
     if serial is not None:
         if not is_newer(copy.serial, serial):
             return [copy.soa]
         if changes := await copies.changes(name, serial, copy):
             return changes
         if not copy.records:  # two SOA records alone would be invalid, so this is a list of no changes
-            before = copy.soa[: SERIAL.start] + serial.to_bytes(4) + copy.soa[SERIAL.stop :]
-            return copy.soa, before, copy.soa, copy.soa
+            old_soa = copy.soa[: SERIAL.start] + serial.to_bytes(4) + copy.soa[SERIAL.stop :]
+            return copy.soa, old_soa, copy.soa, copy.soa
     return copy.soa, *copy.records, copy.soa
 
 
 def _messages(request: _Request, records: Iterable[bytes]) -> Iterable[bytes]:
     """The response. Each message repeats the question, because the names of records point to it."""
-    found: list[bytes] = []
+    batch: list[bytes] = []
     size = 0
     is_first = True
     for record in records:
-        if found and size + len(record) > MESSAGE_SIZE:
-            yield _message(request, found, with_edns=is_first and request.has_edns)
-            found = []
+        if batch and size + len(record) > MESSAGE_SIZE:
+            yield _message(request, batch, with_edns=is_first and request.has_edns)
+            batch = []
             size = 0
             is_first = False
-        found.append(record)
+        batch.append(record)
         size += len(record)
-    yield _message(request, found, with_edns=is_first and request.has_edns)
+    yield _message(request, batch, with_edns=is_first and request.has_edns)
 
 
 def _message(request: _Request, records: Sequence[bytes], *, with_edns: bool) -> bytes:
-    """Authoritative, and with the flag RD of the request."""
-    flags = 0x8400 | int.from_bytes(request.message[2:4]) & 0x0100
-    counts = (1, len(records), 0, int(with_edns))
-    header = request.message[:2] + b"".join(one.to_bytes(2) for one in (flags, *counts))
+    """One message of the response. It is authoritative, and repeats the flag RD of the request."""
+    message_id, request_flags = struct.unpack_from("!HH", request.message)
+    flags = dns.flags.QR | dns.flags.AA | (request_flags & dns.flags.RD)
+    header = struct.pack("!HHHHHH", message_id, flags, 1, len(records), 0, 1 if with_edns else 0)
     message = b"".join((header, request.question, *records, _OPT if with_edns else b""))
     return request.signature.sign(message) if request.signature else message
 
 
 @dataclass(frozen=True, slots=True)
-class _Kept:
-    """A copy, the records of the engine that it was made from, and what has changed since others, by their serials."""
+class _CachedCopy:
+    """A copy, the engine's records that it was made from, and its changes since earlier copies, by their serials."""
 
     served: ZoneRecords
     copy: ZoneCopy
@@ -178,36 +195,37 @@ class _Kept:
 
 
 class Copies:
-    """The copies of one node. They have what it answers with now, and the same serial."""
+    """The recent copies of a node's zones. The newest copy has the records and the serial that the node answers."""
 
     def __init__(self, node: Node) -> None:
         self._node = node
-        self._known: dict[str, tuple[_Kept, ...]] = {}
-        self._making = defaultdict[str, asyncio.Lock](asyncio.Lock)
+        self._cache: dict[str, tuple[_CachedCopy, ...]] = {}
+        """The copies by zone, the newest first."""
+        self._making: defaultdict[str, asyncio.Lock] = defaultdict(asyncio.Lock)
 
     async def present(self, name: str) -> ZoneCopy | None:
-        """The present copy; None if the zone has no records yet, because it was never transferred here."""
+        """The current copy; None if the zone has no records yet, because this node has never received them."""
         async with self._making[name]:
             compiled = self._node.published.compiled
             config = compiled.config
             served = compiled.snapshot.zones.get(text_to_wire(name))
-            self._known = {one: copies for one, copies in self._known.items() if one in config.zones}
+            self._cache = {zone: copies for zone, copies in self._cache.items() if zone in config.zones}
             if served is None:
                 return None
-            known = self._known.get(name, ())
-            if known and known[0].served is served:
-                return known[0].copy
+            recent = self._cache.get(name, ())
+            if recent and recent[0].served is served:
+                return recent[0].copy
             copy = await asyncio.to_thread(copy_zone, config.zones[name], served, config)
             if config.zones[name].secondaries:
-                self._known[name] = (_Kept(served, copy), *known[: KEPT - 1])
+                self._cache[name] = (_CachedCopy(served, copy), *recent)[:MAX_COPIES]
             return copy
 
     async def changes(self, name: str, serial: int, copy: ZoneCopy) -> Sequence[bytes]:
         """The answer section with what changed since that serial; empty if it is not known, or if sending everything is
         shorter."""
-        known = self._known.get(name, ())
-        before = next((one.copy for one in known if one.copy.serial == serial), None)
-        after = next((one for one in known if one.copy is copy), None)
+        recent = self._cache.get(name, ())
+        before = next((cached.copy for cached in recent if cached.copy.serial == serial), None)
+        after = next((cached for cached in recent if cached.copy is copy), None)
         if not (before and after):
             return ()
         if serial not in after.changes:
@@ -219,16 +237,16 @@ def _changes(before: ZoneCopy, after: ZoneCopy) -> Sequence[bytes]:
     """Old records and then new ones, each after the SOA record that they belong to (RFC 1995 section 4)."""
     old = _set_of(before.records)
     new = _set_of(after.records)
-    removed = [one for one in before.records if one not in new]
-    added = [one for one in after.records if one not in old]
+    removed = [record for record in before.records if record not in new]
+    added = [record for record in after.records if record not in old]
     if len(removed) + len(added) > len(after.records):
         return ()
     return (after.soa, before.soa, *removed, after.soa, *added, after.soa)
 
 
 def _set_of(records: Sequence[bytes]) -> set[bytes]:
-    """In steps, between which other threads run."""
-    found = set[bytes]()
-    for start in range(0, len(records), STEP):
-        found.update(records[start : start + STEP])
-    return found
+    """The records as a set. It is built in steps, between which other threads can run."""
+    result: set[bytes] = set()
+    for start in range(0, len(records), RECORDS_AT_ONCE):
+        result.update(records[start : start + RECORDS_AT_ONCE])
+    return result

@@ -1,7 +1,10 @@
 """Signatures of requests and their responses (TSIG, RFC 8945).
 
-A request is verified before its records are parsed, and without dnspython, which takes ten times as long: so forged
-ones cost little.
+This module does not use dnspython's TSIG, because signatures are computed in the event loop, which also runs the health
+checks, and any client can send forged ones. Verifying a query and signing its response takes 60 µs here, 190 µs with
+the functions of `dns.tsig` and 1,000 µs with `dns.message` (dnspython 2.9, processor time in the same run). At the
+thousand signed queries a second that a node answers, that is 6 %, 19 % or all of the event loop's time. Requests that
+this node sends are rare, and dnspython signs them.
 
 Every response to a signed query is signed (RFC 8945 section 5.3). Secondary servers compare serials with such queries,
 and some resolvers sign all that they send to a server. They accept no other responses.
@@ -35,8 +38,13 @@ _ANY_CLASS_NO_TTL = b"\0\xff\0\0\0\0"
 _RECORD = struct.Struct("!H6sH")
 """Type, class with TTL, and length, between the name and the data of the record."""
 
-_TIME, _SIZE, _END = struct.Struct("!6sH"), struct.Struct("!H"), struct.Struct("!HHH")
-"""Time and fudge; the length of the MAC, which follows; original ID, error and the length of the other data."""
+_TIMERS = struct.Struct("!6sH")
+"""The time of the signature, and the fudge."""
+
+_UINT16 = struct.Struct("!H")
+
+_TRAILER = struct.Struct("!HHH")
+"""The original ID, the error, and the length of the other data."""
 
 _OPT = b"\0" + int(RdataType.OPT).to_bytes(2)
 
@@ -45,8 +53,8 @@ _EXTENDED_CODE = 5
 
 
 class NotAccepted(Exception):
-    """A request with an invalid signature, or that is no DNS message. The argument is the code of the error, such as
-    BADKEY; `response` is the message that says so to the client."""
+    """A request that has an invalid signature or is not a DNS message. The argument is the code of the error, such as
+    BADKEY; `response` is the message that reports it to the client."""
 
     def __init__(self, code: Rcode, response: bytes) -> None:
         super().__init__(dns.rcode.to_text(code, tsig=True))
@@ -67,26 +75,27 @@ class _Tsig(NamedTuple):
 
     @property
     def timers(self) -> bytes:
-        return _TIME.pack(self.time.to_bytes(6), self.fudge)
+        return _TIMERS.pack(self.time.to_bytes(6), self.fudge)
 
     @property
     def variables(self) -> bytes:
-        """What the digest has after the message."""
+        """The fields that follow the message in the digest (RFC 8945 section 4.3.3)."""
         end = struct.pack("!HH", self.error, len(self.other)) + self.other
         return self.name + _ANY_CLASS_NO_TTL + self.algorithm + self.timers + end
 
     def added_to(self, message: bytes) -> bytes:
         """The message with this record."""
-        mac = _SIZE.pack(len(self.mac)) + self.mac
-        end = _END.pack(int.from_bytes(message[:2]), self.error, len(self.other)) + self.other
-        data = self.algorithm + self.timers + mac + end
+        mac = _with_length(self.mac)
+        message_id = int.from_bytes(message[:2])
+        trailer = _TRAILER.pack(message_id, self.error, len(self.other)) + self.other
+        data = self.algorithm + self.timers + mac + trailer
         head = self.name + _RECORD.pack(RdataType.TSIG, _ANY_CLASS_NO_TTL, len(data))
-        return _with_count(message, 1) + head + data
+        return _add_to_count(message, 1) + head + data
 
 
 class Signature:
-    """A valid signature of a request. Its responses are signed with the same key. `size` is that of the TSIG record in
-    bytes, the same in both."""
+    """A valid signature of a request. Its responses are signed with the same key. `size` is the length of the TSIG
+    record, which is the same in request and response."""
 
     def __init__(self, key: TsigKey, request: _Tsig, size: int, clock: Callable[[], float] = time.time) -> None:
         self.key = key
@@ -99,7 +108,7 @@ class Signature:
         """The response with its signature. Call this for each message of a response, in order."""
         tsig = self._tsig._replace(time=int(self._clock()))
         variables = tsig.variables if self._is_first else tsig.timers
-        mac = _digest(self.key, _SIZE.pack(len(tsig.mac)), tsig.mac, response, variables)
+        mac = _digest(self.key, _with_length(tsig.mac), response, variables)
         self._tsig = tsig._replace(mac=mac)
         self._is_first = False
         return self._tsig.added_to(response)
@@ -127,66 +136,82 @@ def verify(
         return None
     refusal = tsig._replace(mac=b"", other=b"")
     answer = error_response(request, Rcode.NOTAUTH, opt)
-    named = [one for one in keys if _names_of(one) == (tsig.name, tsig.algorithm)]
-    if not named:
+    candidates = [key for key in keys if _names_of(key) == (tsig.name, tsig.algorithm)]
+    if not candidates:
         raise NotAccepted(Rcode.BADKEY, refusal._replace(error=Rcode.BADKEY).added_to(answer))
-    signed = _SIZE.pack(tsig.original_id) + _with_count(request[:start], -1)[2:]
-    key = next((one for one in named if hmac.compare_digest(_digest(one, signed, tsig.variables), tsig.mac)), None)
+    without_signature = _add_to_count(request[:start], -1)
+    key = _signing_key(candidates, without_signature, tsig)
     if key is None:
         raise NotAccepted(Rcode.BADSIG, refusal._replace(error=Rcode.BADSIG).added_to(answer))
-    if abs(tsig.time - (now := int(clock()))) > tsig.fudge:
-        # Signed at the time of the client, so that it can verify this.
+    now = int(clock())
+    if abs(tsig.time - now) > tsig.fudge:
+        # The response has the client's time, so that the client can verify it.
         late = refusal._replace(error=Rcode.BADTIME, other=now.to_bytes(6))
-        mac = _digest(key, _SIZE.pack(len(tsig.mac)), tsig.mac, answer, late.variables)
+        mac = _digest(key, _with_length(tsig.mac), answer, late.variables)
         raise NotAccepted(Rcode.BADTIME, late._replace(mac=mac).added_to(answer))
     return Signature(key, tsig, len(request) - start, clock)
 
 
+def _signing_key(candidates: Iterable[TsigKey], message: bytes, tsig: _Tsig) -> TsigKey | None:
+    """The key that has signed a message, which is given without its TSIG record."""
+    as_signed = _UINT16.pack(tsig.original_id) + message[2:]
+    for key in candidates:
+        if hmac.compare_digest(_digest(key, as_signed, tsig.variables), tsig.mac):
+            return key
+    return None
+
+
 def _read(message: bytes, start: int) -> _Tsig | None:
-    """The record there; None if it is no signature."""
-    at = after_name(message, start)
-    type_, _, size = _RECORD.unpack_from(message, at)
+    """The record at that offset; None if it is not a TSIG record."""
+    fields_at = after_name(message, start)
+    type_, _, data_length = _RECORD.unpack_from(message, fields_at)
     if type_ != RdataType.TSIG:
         return None
-    algorithm = at + _RECORD.size
-    timers = after_name(message, algorithm)
-    signed_at, fudge = _TIME.unpack_from(message, timers)
-    mac = timers + _TIME.size + _SIZE.size
-    end = mac + _SIZE.unpack_from(message, mac - _SIZE.size)[0]
-    original_id, error, length = _END.unpack_from(message, end)
-    other = message[end + _END.size :]
-    if not len(other) == length == size - (end + _END.size - algorithm):
+    algorithm_at = fields_at + _RECORD.size
+    timers_at = after_name(message, algorithm_at)
+    signed_at, fudge = _TIMERS.unpack_from(message, timers_at)
+    (mac_length,) = _UINT16.unpack_from(message, timers_at + _TIMERS.size)
+    mac_at = timers_at + _TIMERS.size + _UINT16.size
+    trailer_at = mac_at + mac_length
+    original_id, error, other_length = _TRAILER.unpack_from(message, trailer_at)
+    other = message[trailer_at + _TRAILER.size :]
+    if len(other) != other_length or algorithm_at + data_length != len(message):
         raise ValueError
-    names = _name(message, start), _name(message, algorithm)
-    return _Tsig(*names, int.from_bytes(signed_at), fudge, message[mac:end], original_id, error, other)
+    name = _name(message, start)
+    algorithm = _name(message, algorithm_at)
+    mac = message[mac_at:trailer_at]
+    return _Tsig(name, algorithm, int.from_bytes(signed_at), fudge, mac, original_id, error, other)
 
 
 def last_record(message: bytes) -> int | None:
-    """Where the last record of the additional section begins, None if that is empty."""
-    questions, *records = struct.unpack_from("!HHHH", message, 4)
-    at = HEADER
+    """The offset of the last record of the additional section; None if that section is empty."""
+    questions, answers, authorities, additionals = struct.unpack_from("!HHHH", message, 4)
+    offset = HEADER
     for _ in range(questions):
-        at = after_name(message, at) + 4
-    if not records[-1]:
+        offset = after_name(message, offset) + 4  # type and class
+    if not additionals:
         return None
-    for _ in range(sum(records) - 1):
-        fields = after_name(message, at)
-        at = fields + 10 + int.from_bytes(message[fields + 8 : fields + 10])
-    return at
+    for _ in range(answers + authorities + additionals - 1):
+        data_at = after_name(message, offset) + _RECORD.size
+        data_length = int.from_bytes(message[data_at - 2 : data_at])
+        offset = data_at + data_length
+    return offset
 
 
-def _name(message: bytes, at: int) -> bytes:
-    end = at
+def _name(message: bytes, start: int) -> bytes:
+    """The name at that offset, uncompressed and in lower case."""
+    end = start
     while length := message[end]:
-        if length >= 0xC0:
-            return dns.name.from_wire(message, at)[0].to_digestable()
+        if length >= 0xC0:  # a pointer to the rest of the name
+            name, _ = dns.name.from_wire(message, start)
+            return name.to_digestable()
         end += length + 1
-    return message[at : end + 1].lower()
+    return message[start : end + 1].lower()
 
 
 @lru_cache(1024)
 def _names_of(key: TsigKey) -> tuple[bytes, bytes]:
-    """Those of the key and its algorithm, as in `_Tsig`."""
+    """The names of the key and of its algorithm, as in `_Tsig`."""
     return text_to_wire(key.name), key_of(key).algorithm.to_digestable()
 
 
@@ -194,15 +219,19 @@ def _digest(key: TsigKey, *parts: bytes) -> bytes:
     return hmac.digest(b64decode(key.secret), b"".join(parts), key.algorithm.removeprefix("hmac-"))
 
 
-def _with_count(message: bytes, more: int) -> bytes:
-    """The message with another number of additional records."""
-    count = int.from_bytes(message[10:HEADER]) + more
+def _with_length(mac: bytes) -> bytes:
+    return _UINT16.pack(len(mac)) + mac
+
+
+def _add_to_count(message: bytes, difference: int) -> bytes:
+    """The message with another number of additional records in its header."""
+    count = int.from_bytes(message[10:HEADER]) + difference
     return message[:10] + count.to_bytes(2) + message[HEADER:]
 
 
 class Keys:
-    """Those of all zones of a node. A client signs queries for each zone with the same key, so any of them is valid for
-    every query; what it permits is another question."""
+    """The keys of all zones of a node. A client signs its queries for all zones with the same key, so every key is
+    valid for every query. What a key permits is checked separately."""
 
     def __init__(self, node: Node) -> None:
         self._node = node
@@ -212,14 +241,14 @@ class Keys:
     @property
     def known(self) -> Sequence[TsigKey]:
         """All keys."""
-        if (zones := self._node.config.zones) is not self._zones:
-            keys = (key for zone in zones.values() for key in (zone.tsig, *(one.key for one in zone.updates)) if key)
+        zones = self._node.config.zones
+        if zones is not self._zones:
             self._zones = zones
-            self._known = tuple(dict.fromkeys(keys))
+            self._known = _keys_of(zones.values())
         return self._known
 
     def sign(self, query: bytes, response: bytes) -> bytes:
-        """The response with a signature if the query has one, or an error if that is invalid."""
+        """The response with a signature if the query has one, or an error if the query's signature is invalid."""
         try:
             signature = verify(query, self.known, opt=_opt_of(response))
         except NotAccepted as refused:
@@ -227,8 +256,20 @@ class Keys:
         return signature.sign(response) if signature else response
 
 
+def _keys_of(zones: Iterable[Zone]) -> Sequence[TsigKey]:
+    """The keys for transfers and updates, each once."""
+    keys = []
+    for zone in zones:
+        if zone.tsig:
+            keys.append(zone.tsig)
+        keys += [permission.key for permission in zone.updates]
+    return tuple(dict.fromkeys(keys))
+
+
 def _opt_of(response: bytes) -> bytes:
-    """The OPT record, which is the last one if there is any, for a response with another code."""
+    """The OPT record of a response, without its part of the response code; empty if there is none."""
     start = last_record(response)
-    opt = b"" if start is None else response[start:]
-    return opt[:_EXTENDED_CODE] + b"\0" + opt[_EXTENDED_CODE + 1 :] if opt.startswith(_OPT) else b""
+    if start is None or not response.startswith(_OPT, start):
+        return b""
+    opt = response[start:]
+    return opt[:_EXTENDED_CODE] + b"\0" + opt[_EXTENDED_CODE + 1 :]

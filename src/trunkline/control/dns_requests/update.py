@@ -44,16 +44,16 @@ REMEDIES = {
     "BADTIME": "set the clocks of both machines",
     "FORMERR": "the message is damaged",
 }
-"""By the code of a signature that is not accepted."""
+"""The remedies for signatures that are not accepted, by their error code."""
 
 
 class Updates:
-    """Answers updates. Lines about refused ones are limited, because anybody can send them."""
+    """Answers updates. Log lines about refused updates are limited, because any client can cause them."""
 
     def __init__(self) -> None:
         self._limit = LogLimit()
-        self._turns = WeakValueDictionary[str, asyncio.Lock]()
-        """By zone. Only one update of each zone waits for the store, so that a slow zone does not fill the queue."""
+        self._locks: WeakValueDictionary[str, asyncio.Lock] = WeakValueDictionary()
+        """A lock for each zone. Only one of its updates waits for the store, so that it cannot fill the queue."""
 
     async def respond(self, node: Node, message: bytes, client: str) -> bytes:
         """The response to an update from this IP address, after the engine answers with its records."""
@@ -78,7 +78,7 @@ class Updates:
         sender = f"{client} with the key {signature.key.name}"
         notes: list[str] = []
         try:
-            async with self._turns.setdefault(name, asyncio.Lock()):
+            async with self._locks.setdefault(name, asyncio.Lock()):
                 revision = await _write(node, name, message, signature.key.name, client, notes)
         except UpdateRefused as refused:
             if refused.rcode in (Rcode.REFUSED, Rcode.NOTZONE):
@@ -92,15 +92,15 @@ class Updates:
             return Rcode.SERVFAIL
         except DNSException:
             return Rcode.FORMERR
-        for one in notes:
-            self._log(f"a dynamic update of {name} from {sender}: {one}")
+        for note in notes:
+            self._log(f"a dynamic update of {name} from {sender}: {note}")
         if not await node.wait_until_answered(revision, PUBLISH_TIMEOUT):
             written = f"a dynamic update of {name} from {sender} is written in revision {revision}"
             self._log(f"{written}, but not answered yet: see `trunkline status`")
         return Rcode.NOERROR  # also then: after SERVFAIL the client could believe that nothing was written
 
-    def _warn(self, zone: str, sender: str, why: str) -> None:
-        self._log(f"refused a dynamic update of {zone} from {sender}: {why}")
+    def _warn(self, zone: str, sender: str, reason: str) -> None:
+        self._log(f"refused a dynamic update of {zone} from {sender}: {reason}")
 
     def _log(self, line: str) -> None:
         if self._limit.allows(line):
@@ -108,10 +108,10 @@ class Updates:
 
 
 async def _write(node: Node, name: str, message: bytes, key: str, client: str, notes: list[str]) -> int:
-    """Writes the changed records, if they are others, and returns the revision that has them. Raises UpdateRefused or
+    """Writes the records that the update changes, and returns the revision that has them. Raises UpdateRefused or
     DocumentError. `notes` gets what the operator should know.
 
-    A message that arrives again gets the first result: clients repeat those that are not answered soon.
+    A message that arrives again gets the first result: clients repeat messages that are not answered soon.
     """
     update = read_update(message)
 
@@ -138,8 +138,10 @@ def _changed(
         raise UpdateRefused(Rcode.NOTAUTH, f"zone {name} has just been deleted")
     served = Served(zone, config, soa)
     check_prerequisites(update, served)
-    changed = ChangedRecords(update, served, [one for one in zone.updates if one.key.name == key])
-    return with_dynamic_sets(zone, changed.sets) if changed.sets else None, changed
+    permissions = [permission for permission in zone.updates if permission.key.name == key]
+    changed = ChangedRecords(update, served, permissions)
+    updated = with_dynamic_sets(zone, changed.sets) if changed.sets else None
+    return updated, changed
 
 
 def _gaps(config: Config, changed: ChangedRecords) -> Iterator[str]:
@@ -152,5 +154,10 @@ def _soa(node: Node, name: str) -> dns.rdata.Rdata | None:
     """The SOA record that this node answers with; None if it does not answer for the zone yet."""
     origin = text_to_wire(name)
     zone = node.publisher.compiled.snapshot.zones.get(origin)
-    found = (one.rdatas[0] for one in zone.names[origin] if one.type == RdataType.SOA) if zone else ()
-    return next((dns.rdata.from_wire(RdataClass.IN, RdataType.SOA, one, 0, len(one)) for one in found), None)
+    if zone is None:
+        return None
+    for record_set in zone.names[origin]:
+        if record_set.type == RdataType.SOA:
+            (wire,) = record_set.rdatas
+            return dns.rdata.from_wire(RdataClass.IN, RdataType.SOA, wire, 0, len(wire))
+    return None

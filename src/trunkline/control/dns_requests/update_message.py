@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import struct
 from collections.abc import Iterator
 from typing import NamedTuple
 
@@ -27,7 +28,7 @@ class UpdateRefused(TrunklineError):
 
 
 class _Head(NamedTuple):
-    """What stands before the data of a record, and their length."""
+    """The fields between the name and the data of a record."""
 
     type: int
     rdclass: int
@@ -42,10 +43,10 @@ def read_update(message: bytes) -> UpdateMessage:
         raise UpdateRefused(Rcode.NOTAUTH, "the zone is not of class IN")
     # dnspython does not keep the TTL of records without data.
     parser = dns.wire.Parser(message, HEADER + len(question))
-    prerequisites, updates = (int.from_bytes(message[at : at + 2]) for at in (6, 8))
-    if not (
-        all(map(_is_prerequisite, _heads(parser, prerequisites))) and all(map(_is_update, _heads(parser, updates)))
-    ):
+    prerequisite_count, update_count = struct.unpack_from("!HH", message, 6)
+    is_valid = all(_is_prerequisite(head) for head in _heads(parser, prerequisite_count))
+    is_valid = is_valid and all(_is_update(head) for head in _heads(parser, update_count))
+    if not is_valid:
         raise UpdateRefused(Rcode.FORMERR, "a record has a type, class, TTL or data that updates cannot have")
     update = dns.message.from_wire(message, keyring=False)
     assert isinstance(update, UpdateMessage)
@@ -60,19 +61,19 @@ def _heads(parser: dns.wire.Parser, count: int) -> Iterator[_Head]:
         yield head
 
 
-def _is_prerequisite(one: _Head) -> bool:
-    return one.ttl == 0 and (one.rdclass == RdataClass.IN or _is_without_data(one))
+def _is_prerequisite(head: _Head) -> bool:
+    return head.ttl == 0 and (head.rdclass == RdataClass.IN or _is_without_data(head))
 
 
-def _is_update(one: _Head) -> bool:
-    is_record = one.type != RdataType.NONE and not dns.rdatatype.is_metatype(RdataType.make(one.type))
-    match one.rdclass:
+def _is_update(head: _Head) -> bool:
+    is_record = head.type != RdataType.NONE and not dns.rdatatype.is_metatype(RdataType.make(head.type))
+    match head.rdclass:
         case RdataClass.IN:
             return is_record
         case RdataClass.NONE:
-            return is_record and one.ttl == 0
-    return one.ttl == 0 and _is_without_data(one) and (is_record or one.type == RdataType.ANY)
+            return is_record and head.ttl == 0
+    return head.ttl == 0 and _is_without_data(head) and (is_record or head.type == RdataType.ANY)
 
 
-def _is_without_data(one: _Head) -> bool:
-    return one.rdclass in (RdataClass.ANY, RdataClass.NONE) and one.length == 0
+def _is_without_data(head: _Head) -> bool:
+    return head.rdclass in (RdataClass.ANY, RdataClass.NONE) and head.length == 0

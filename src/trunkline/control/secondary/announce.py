@@ -12,6 +12,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property, partial
 from itertools import chain, repeat
+from typing import NamedTuple
 
 import dns.flags
 import dns.message
@@ -24,7 +25,7 @@ from dns.opcode import Opcode
 from dns.rcode import Rcode
 from dns.rdatatype import RdataType
 
-from trunkline.control.dns_requests.message import HEADER
+from trunkline.control.dns_requests.message import HEADER, rcode_of
 from trunkline.control.dns_requests.tsig import key_of
 from trunkline.control.secondary.exchange import reason_of_failure
 from trunkline.control.secondary.sources import Sources
@@ -43,17 +44,18 @@ from trunkline.snapshot.compile import Compiled
 from trunkline.snapshot.snapshot import RecordSet, ZoneRecords
 
 DELAYS = (1.0, 2.0, 4.0, 8.0, 16.0, 32.0)
-"""Seconds between two attempts. Further ones follow each minute, until the server confirms the serial."""
+"""Seconds between the first attempts."""
 
 LAST_DELAY = 60.0
+"""Seconds between further attempts, until the server confirms the serial."""
 
-TIMEOUT = 1.0
+RESPONSE_TIMEOUT = 1.0
 """Seconds that an attempt waits for the response."""
 
-AT_ONCE = 100
+MAX_ATTEMPTS_PER_SERVER = 100
 """Attempts at the same time for one server. Other servers do not wait for one that does not respond."""
 
-LOGGED_AFTER = 5
+ATTEMPTS_UNTIL_LOGGED = 5
 """Attempts without a response after which this is logged."""
 
 
@@ -67,9 +69,16 @@ class _Announced:
     failure: Reason | None = None
 
 
+class _Result(NamedTuple):
+    """The result of an attempt. `failure` says why the server may not know the new serial."""
+
+    has_responded: bool
+    failure: Reason | None = None
+
+
 class Announcements:
-    """Those of one node. `destinations` are the networks that it may connect to, `delays` the seconds between the
-    attempts."""
+    """Sends the NOTIFY messages of one node. `destinations` are the networks that it may connect to, `delays` the
+    seconds between the attempts."""
 
     def __init__(
         self,
@@ -81,7 +90,9 @@ class Announcements:
         self._delays = delays
         self._destinations = destinations
         self._known: dict[tuple[str, str], _Announced] = {}
-        self._slots = defaultdict[str, asyncio.Semaphore](partial(asyncio.Semaphore, AT_ONCE))
+        self._slots: defaultdict[str, asyncio.Semaphore] = defaultdict(
+            partial(asyncio.Semaphore, MAX_ATTEMPTS_PER_SERVER)
+        )
 
     @cached_property
     def _sources(self) -> Sources:
@@ -89,12 +100,16 @@ class Announcements:
         return Sources(self._node.known_addresses, self._destinations)
 
     def failures(self, zone: Zone) -> Mapping[str, Reason]:
-        """The secondary servers of a zone that have not confirmed its present serial, and why."""
-        known = ((server, self._known.get((zone.name, server))) for server in zone.secondaries)
-        return {server: one.failure for server, one in known if one and one.failure}
+        """The secondary servers of a zone that have not confirmed its current serial, and why."""
+        failures = {}
+        for server in zone.secondaries:
+            announced = self._known.get((zone.name, server))
+            if announced and announced.failure:
+                failures[server] = announced.failure
+        return failures
 
     async def run(self) -> None:
-        """Until cancelled. After a start all servers are notified, because it is not known what they have."""
+        """Runs until cancelled. After a start all servers are notified, because it is not known what they have."""
         self._known = {}
         followed: Compiled | None = None
         async with asyncio.TaskGroup() as group:
@@ -118,15 +133,15 @@ class Announcements:
                     self._follow_zone(zone, records, before, group)
             except Exception as error:
                 note_internal_error(f"NOTIFY for zone {zone.name}", error)
-        for one in before.values():
-            if one.sending:
-                one.sending.cancel()
+        for obsolete in before.values():
+            if obsolete.sending:
+                obsolete.sending.cancel()
 
     def _follow_zone(
         self, zone: Zone, records: ZoneRecords, before: dict[tuple[str, str], _Announced], group: asyncio.TaskGroup
     ) -> None:
-        """Takes from `before` what is still valid."""
-        soa = next(one for one in records.names[records.origin] if one.type == RdataType.SOA)
+        """Notifies the servers of a zone, unless `before` has the same announcement: that is moved out of `before`."""
+        soa = next(record_set for record_set in records.names[records.origin] if record_set.type == RdataType.SOA)
         for server in zone.secondaries:
             known = before.get((zone.name, server))
             if known and (known.soa, known.key) == (soa, zone.tsig):
@@ -136,61 +151,62 @@ class Announcements:
                 known.sending = group.create_task(self._notify(zone.name, server, known))
             self._known[zone.name, server] = known
 
-    async def _notify(self, zone: str, server: str, one: _Announced) -> None:
-        """Returns when the server has confirmed the serial. One that refuses NOTIFY needs another one when its operator
-        has corrected that: otherwise it would keep its records until it compares serials by itself, which takes hours.
+    async def _notify(self, zone: str, server: str, announced: _Announced) -> None:
+        """Repeats NOTIFY until the server has confirmed the serial, also if it refuses the message. When its operator
+        has corrected that, it would otherwise keep its records until it compares serials itself, which takes hours.
         """
         for attempt, delay in enumerate(self._delays(), start=1):
             try:
                 async with self._slots[server]:
-                    has_responded, failure = await self._send(_message(zone, one), server)
+                    has_responded, failure = await self._send(_message(zone, announced), server)
             except Exception as error:
                 has_responded = False
                 failure = note_internal_error(f"NOTIFY for zone {zone} to {server}", error)
-            before = one.failure
-            one.failure = failure
+            before = announced.failure
+            announced.failure = failure
             if not failure:
                 if before:
                     log.info(f"zone {zone}: {server} has confirmed the new serial")
                 return
-            if attempt == LOGGED_AFTER or (has_responded and failure != before):
+            if attempt == ATTEMPTS_UNTIL_LOGGED or (has_responded and failure != before):
                 log.warning(str(Reason("secondary_not_notified", zone=zone, server=server, cause=failure)))
             await asyncio.sleep(delay)
 
-    async def _send(self, message: bytes, server: str) -> tuple[bool, Reason | None]:
-        """Whether the server has responded, and why it may not know the new serial. Sends from the next address if it
-        has not accepted the message."""
-        results = list[tuple[bool, Reason | None]]()
+    async def _send(self, message: bytes, server: str) -> _Result:
+        """Sends the message from one source address after the other, until the server accepts it."""
+        results = []
         for target in self._sources.targets(server):
             result = await _send_to(target, message)
-            if result == (True, None):
+            if result.failure is None:
                 self._sources.accepted(target)
                 return result
             results.append(result)
         # An address that the server does not know is refused, also when the message from the right one was only lost.
-        return all(has_responded for has_responded, _ in results), results[0][1]
+        return _Result(all(result.has_responded for result in results), results[0].failure)
 
 
-async def _send_to(target: Target, message: bytes) -> tuple[bool, Reason | None]:
-    """Whether there is a response, and why it does not confirm this message."""
+async def _send_to(target: Target, message: bytes) -> _Result:
     try:
-        payload = (await exchange(message, target, TIMEOUT)).payload
+        reply = await exchange(message, target, RESPONSE_TIMEOUT)
     except (OSError, CannotProbe) as error:
-        return False, reason_of_failure(error)
-    if payload is None or len(payload) < HEADER or payload[:2] != message[:2]:
-        return payload is not None, Reason("no_answer", seconds=int(TIMEOUT))
-    rcode = Rcode(payload[3] & 0x0F)
-    return True, None if rcode == Rcode.NOERROR else Reason("notify_refused", rcode=dns.rcode.to_text(rcode))
+        return _Result(has_responded=False, failure=reason_of_failure(error))
+    response = reply.payload
+    if response is None or len(response) < HEADER or response[:2] != message[:2]:
+        return _Result(has_responded=response is not None, failure=Reason("no_answer", seconds=int(RESPONSE_TIMEOUT)))
+    rcode = Rcode(rcode_of(response))
+    if rcode != Rcode.NOERROR:
+        return _Result(has_responded=True, failure=Reason("notify_refused", rcode=dns.rcode.to_text(rcode)))
+    return _Result(has_responded=True)
 
 
-def _message(zone: str, one: _Announced) -> bytes:
-    """With the new SOA record, so that a server that has it already need not query it."""
+def _message(zone: str, announced: _Announced) -> bytes:
+    """A NOTIFY message. It has the new SOA record, so that a server that has it already need not query it."""
     name = dns.name.from_text(zone)
-    (soa,) = one.soa.rdatas
+    (soa,) = announced.soa.rdatas
     message = dns.message.make_query(name, RdataType.SOA, flags=dns.flags.AA)
     message.set_opcode(Opcode.NOTIFY)
     rdata = dns.rdata.from_wire(dns.rdataclass.IN, RdataType.SOA, soa, 0, len(soa))
-    message.answer.append(dns.rrset.from_rdata(name, one.soa.ttl, rdata))
-    if one.key:
-        message.use_tsig(key_of(one.key))
+    message.answer.append(dns.rrset.from_rdata(name, announced.soa.ttl, rdata))
+    if announced.key:
+        message.use_tsig(key_of(announced.key))
     return message.to_wire()

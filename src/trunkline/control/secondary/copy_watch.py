@@ -17,7 +17,7 @@ import dns.rcode
 from dns.rdatatype import RdataType
 
 from trunkline.control.secondary.exchange import Primary, TransferFailed, serial_at
-from trunkline.control.secondary.follow import report
+from trunkline.control.secondary.follow import summarize
 from trunkline.control.secondary.sources import Sources
 from trunkline.documents.config import Config
 from trunkline.documents.dns_name import text_to_wire
@@ -107,7 +107,7 @@ class CopyWatch:
         async with asyncio.TaskGroup() as group:
             for server, zones in due.items():
                 group.create_task(self._compare_at(server, zones, slots))
-        report(self._node.problems, PROBLEM, [one.problem for one in self._awaited.values() if one.problem])
+        self._node.problems.note(PROBLEM, summarize([one.problem for one in self._awaited.values() if one.problem]))
 
     async def _compare_at(self, server: str, zones: Sequence[str], slots: asyncio.Semaphore) -> None:
         """All zones of a server, until it does not respond. The zone's status shows that: it confirms no NOTIFY."""

@@ -41,7 +41,7 @@ MAX_MEGABYTES = 100
 
 
 class TransferFailed(Exception):
-    """A primary server did not give what was requested. The argument is the Reason."""
+    """A primary server did not send what was requested. The argument is the Reason."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,17 +69,17 @@ async def serial_at(primary: Primary, zone: str) -> int:
         response = dns.message.from_wire(await messages.next(), keyring=query.keyring, request_mac=query.mac)
         _refuse_rcode(response.rcode())
         require_signature(primary, response)
-        found = response.get_rrset(dns.message.ANSWER, origin, dns.rdataclass.IN, RdataType.SOA)
-        if not (found and response.flags & dns.flags.AA):
+        soa = response.get_rrset(dns.message.ANSWER, origin, dns.rdataclass.IN, RdataType.SOA)
+        if not (soa and response.flags & dns.flags.AA):
             raise TransferFailed(Reason("transfer_not_authoritative"))
-        return int(found[0].serial)
+        return int(soa[0].serial)
 
 
 async def transfer(primary: Primary, zone: Zone, *, whole: bool) -> tuple[RecordSet, ...]:
     """The current records at a primary server. Raises TransferFailed.
 
     Without `whole`, only the changes since the records of `zone` are requested. If the server does not have them, it
-    sends the whole zone; if it does not know such requests, another one follows.
+    sends the whole zone. If it does not support IXFR, a request for the whole zone follows.
     """
     if not whole and zone.soa_serial:  # dnspython cannot request the changes since serial 0
         try:
@@ -90,11 +90,11 @@ async def transfer(primary: Primary, zone: Zone, *, whole: bool) -> tuple[Record
 
 
 async def _transfer(primary: Primary, zone: Zone, *, whole: bool) -> tuple[RecordSet, ...]:
-    found = ReceivedZone(zone, whole=whole)
-    query, serial = dns.xfr.make_query(found, serial=None if whole else zone.soa_serial)
+    received = ReceivedZone(zone, whole=whole)
+    query, serial = dns.xfr.make_query(received, serial=None if whole else zone.soa_serial)
     primary.sign(query)
     type_ = RdataType.AXFR if whole else RdataType.IXFR
-    with dns.xfr.Inbound(found, type_, serial) as inbound:
+    with dns.xfr.Inbound(received, type_, serial) as inbound:
         async with responses(primary, query) as messages:
             context = None
             is_complete = False
@@ -103,7 +103,7 @@ async def _transfer(primary: Primary, zone: Zone, *, whole: bool) -> tuple[Recor
                 response, is_complete = await asyncio.to_thread(_process, inbound, query, wire, context)
                 context = response.tsig_ctx
             require_signature(primary, response)
-    return await asyncio.to_thread(found.record_sets)
+    return await asyncio.to_thread(received.record_sets)
 
 
 def _process(
@@ -136,7 +136,7 @@ def require_signature(primary: Primary, response: dns.message.Message) -> None:
 
 @asynccontextmanager
 async def responses(primary: Primary, query: dns.message.Message) -> AsyncIterator[Messages]:
-    """Sends the query; the context has the messages of the response. Every failure in it becomes TransferFailed."""
+    """Sends the query, and yields the messages of the response. Every failure in the context becomes TransferFailed."""
     target = primary.target
     try:
         async with asyncio.timeout(TRANSFER_TIMEOUT):
@@ -167,7 +167,7 @@ async def responses(primary: Primary, query: dns.message.Message) -> AsyncIterat
 class Messages:
     """The DNS messages that arrive over a connection.
 
-    They are received as fast as the server sends them, whatever time their records take: Knot DNS closes connections
+    They are received as fast as the server sends them, however long their processing takes: Knot DNS closes connections
     that do not accept data for half a second.
     """
 
@@ -196,8 +196,9 @@ class Messages:
             self._changed.set()
 
     async def next(self) -> bytes:
-        """The next one. Raises TransferFailed or OSError."""
-        return await self._take(int.from_bytes(await self._take(2)))
+        """The next message. Raises TransferFailed or OSError."""
+        length = int.from_bytes(await self._take(2))
+        return await self._take(length)
 
     async def _take(self, size: int) -> bytes:
         while len(self._data) < size:
@@ -205,9 +206,9 @@ class Messages:
                 raise self._failure
             self._changed.clear()
             await self._changed.wait()
-        found = bytes(self._data[:size])
+        taken = bytes(self._data[:size])
         del self._data[:size]
-        return found
+        return taken
 
 
 def reason_of_failure(error: Exception) -> Reason:

@@ -28,20 +28,20 @@ AUTHOR = Principal("zone transfer", Role.OPERATOR)
 
 
 class PrimaryServers:
-    """Those of all zones, as one node reaches them."""
+    """The primary servers of all zones, as one node reaches them."""
 
     def __init__(self, node: Node, destinations: Destinations = DEFAULT) -> None:
         self._sources = Sources(node.known_addresses, destinations)
 
-    async def records(self, zone: Zone, present: int | None) -> tuple[str, tuple[RecordSet, ...] | None]:
-        """The first server that has the zone, and its records; None instead of them if it has the serial `present` too.
+    async def records(self, zone: Zone, known_serial: int | None) -> tuple[str, tuple[RecordSet, ...] | None]:
+        """The first server that has the zone, and its records. The records are None if it has `known_serial`.
 
-        Raises TransferFailed if no server has it, or has a lower serial.
+        Raises TransferFailed if no server has the zone with that serial or a higher one.
         """
-        failures = dict[tuple[str, Reason], Reason]()
-        for primary in self._of(zone):
+        failures: dict[tuple[str, Reason], Reason] = {}
+        for primary in self._primaries_of(zone):
             try:
-                records = await _newer_records(primary, zone, present)
+                records = await _newer_records(primary, zone, known_serial)
             except TransferFailed as failure:
                 cause = reason_of(failure)
                 reason = Reason("primary_failed", server=str(primary), source=primary.target.source, cause=cause)
@@ -51,8 +51,8 @@ class PrimaryServers:
             return str(primary), records
         raise TransferFailed(not_transferred(zone, failures.values()))
 
-    def _of(self, zone: Zone) -> Iterator[Primary]:
-        """Each one, once for each address of this node from which it may accept queries."""
+    def _primaries_of(self, zone: Zone) -> Iterator[Primary]:
+        """Each primary server, once for each address of this node from which it may accept queries."""
         for server in zone.primaries:
             for target in self._sources.targets(server):
                 yield Primary(target, zone.tsig)
@@ -61,7 +61,7 @@ class PrimaryServers:
 async def retransfer(
     node: Node, name: str, destinations: Destinations = DEFAULT, *, by: Principal, why: str
 ) -> Retransferred:
-    """Replaces all records of a zone by those of its first primary server that responds, whatever their serial.
+    """Replaces all records of a zone with the records of its first primary server that responds, whatever their serial.
 
     Raises NotFound, and DocumentError if the zone has no primary servers, cannot be transferred or is invalid.
     """
@@ -72,16 +72,16 @@ async def retransfer(
         raise _refusal(name, Reason("no_primaries"))
     try:
         server, records = await PrimaryServers(node, destinations).records(zone, None)
-        found = await write_records(node, zone, records or (), server, by=by, why=why)
+        updated = await write_records(node, zone, records or (), server, by=by, why=why)
     except TransferFailed as failure:
         raise _refusal(name, reason_of(failure)) from None
     return Retransferred(
         zone=name,
         server=server,
-        serial=found.soa_serial or 0,
-        record_sets=len(found.records),
+        serial=updated.soa_serial or 0,
+        record_sets=len(updated.records),
         serial_before=zone.soa_serial,
-        changed=found is not zone,
+        changed=updated is not zone,
         revision=node.config.revision,
     )
 
@@ -98,65 +98,66 @@ async def write_records(
     """Writes the records from that server unless they are the same, and returns the zone with them. `by` and `why` are
     for the history.
 
-    Raises TransferFailed if they do not fit the other documents, and Conflict if these say by now that the records come
-    from elsewhere.
+    Raises TransferFailed if the records do not fit the other documents, and Conflict if the zone has got other primary
+    servers meanwhile.
     """
-    if (found := await asyncio.to_thread(_changed, before, records)) is None:
+    updated = await asyncio.to_thread(_changed, before, records)
+    if updated is None:
         return before
-    serial = found.soa_serial
-    if not found.dnssec and found.contents.has(found.contents.origin, RdataType.DNSKEY):
-        raise TransferFailed(Reason("zone_signed_at_primary", zone=found.name, server=server))
+    serial = updated.soa_serial
+    if not updated.dnssec and updated.contents.has(updated.contents.origin, RdataType.DNSKEY):
+        raise TransferFailed(Reason("zone_signed_at_primary", zone=updated.name, server=server))
 
     def derive(present: Config) -> Draft:
         stored = present.zones.get(before.name)
         if stored is None or source_of(stored) != source_of(before):
             raise Conflict(Reason("zone_changed_meanwhile", zone=before.name))
-        return Draft(put=[found if stored is before else with_records(stored, records)])
+        return Draft(put=[updated if stored is before else with_records(stored, records)])
 
     origin = f"serial {serial} from {server}"
     try:
         await submit(node, Change(derive, reason=f"{origin}: {why}" if why else origin), by)
     except DocumentError as error:
-        cause = _describe(error.problems[0], found)
+        cause = _describe(error.problems[0], updated)
         raise TransferFailed(
-            Reason("zone_transfer_unusable", zone=found.name, serial=serial, server=server, cause=cause)
+            Reason("zone_transfer_unusable", zone=updated.name, serial=serial, server=server, cause=cause)
         ) from None
-    return node.config.zones.get(found.name, found)
+    return node.config.zones.get(updated.name, updated)
 
 
-async def _newer_records(primary: Primary, zone: Zone, present: int | None) -> tuple[RecordSet, ...] | None:
-    """The records at a primary server; None if it has the serial `present` too. Raises TransferFailed."""
+async def _newer_records(primary: Primary, zone: Zone, known_serial: int | None) -> tuple[RecordSet, ...] | None:
+    """The records at a primary server; None if it has `known_serial`. Raises TransferFailed."""
     serial = await serial_at(primary, zone.name)
-    if serial == present:
+    if serial == known_serial:
         return None
-    if present is not None and not is_newer(serial, present):
-        raise TransferFailed(Reason("serial_went_back", serial=serial, present=present))
-    return await transfer(primary, zone, whole=present is None)
+    if known_serial is not None and not is_newer(serial, known_serial):
+        raise TransferFailed(Reason("serial_went_back", serial=serial, present=known_serial))
+    return await transfer(primary, zone, whole=known_serial is None)
 
 
 def _changed(zone: Zone, records: tuple[RecordSet, ...]) -> Zone | None:
     """The zone with these records, which are parsed already; None if it has the same ones. Call this in a thread."""
     if zone.records == records:
         return None
-    found = with_records(zone, records)
-    _ = found.contents
-    return found
+    updated = with_records(zone, records)
+    _ = updated.contents  # parses the records in this thread
+    return updated
 
 
 def source_of(zone: Zone) -> object:
-    """Where its records come from: other servers or another key may give other ones."""
+    """Where the records of a zone come from. Other servers or another key may give other records."""
     return zone.primaries, zone.tsig
 
 
 def _describe(problem: Problem, zone: Zone) -> Reason:
     """The problem with the name of the record set or document that has it."""
     kind, _, name = problem.place.partition(" ")
-    place = Reason("document", kind=kind, name=name)
-    field = problem.field.split(".")
-    if name == zone.name and field[0] == "records" and len(field) > 1:
-        record = zone.records[int(field[1])]
-        place = Reason("text", text=f"{record.name} {record.type}")
-    return Reason("problem_of_record", place=place, problem=problem.reason)
+    source = Reason("document", kind=kind, name=name)
+    field, *indexes = problem.field.split(".")
+    if name == zone.name and field == "records" and indexes:
+        record = zone.records[int(indexes[0])]
+        source = Reason("text", text=f"{record.name} {record.type}")
+    return Reason("problem_of_record", place=source, problem=problem.reason)
 
 
 def _refusal(zone: str, reason: Reason) -> DocumentError:

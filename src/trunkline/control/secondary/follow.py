@@ -10,7 +10,6 @@ import asyncio
 import time
 from collections import defaultdict
 from collections.abc import Callable, Mapping, Sequence
-from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
 
@@ -21,35 +20,41 @@ from trunkline.control.secondary.fetch import PrimaryServers, not_transferred, s
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Conflict, TrunklineError
 from trunkline.node.node import Node
-from trunkline.node.problems import Problems
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.runtime.destinations import DEFAULT, Destinations
 from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import note_internal_error
+from trunkline.runtime.threads import is_set_within
 
-INTERVAL = 1.0
+CHECK_INTERVAL = 1.0
 """Seconds between checks whether a zone is due."""
 
-SHORTEST_INTERVAL = 0.2
-"""The same after a NOTIFY. Forged ones can cause no more than this."""
+MIN_CHECK_INTERVAL = 0.2
+"""Minimum seconds between these checks, also after a NOTIFY. This limits the work that forged messages can cause."""
 
-SHORTEST, LONGEST = 5, 50
-"""Seconds between two comparisons, whatever the SOA record says: a change arrives within a minute."""
+MIN_REFRESH = 5
+"""Minimum seconds between two comparisons of a zone, whatever its SOA record says."""
 
-AT_ONCE = 8
+MAX_REFRESH = 50
+"""Maximum seconds between two comparisons of a zone, so that a change arrives within a minute."""
+
+MAX_ZONES_PER_PRIMARY = 8
 """Zones with the same primary servers that are compared or transferred at the same time. Other zones do not wait for a
 server that does not respond."""
 
 PROBLEM = "zone_transfer"
 
-MAX_REPORTED = 5
-"""Zones whose problem is named; of the others the number is."""
+MAX_NAMED_ZONES = 5
+"""Zones whose problem is named. The others are only counted."""
 
 
 @dataclass(slots=True)
 class _Followed:
-    """A zone and when it is due. `whole`: its present records are not those of a transfer, so all are requested.
-    `is_notified`: a primary server sent NOTIFY since the last comparison began."""
+    """A zone and when it is due.
+
+    whole        its records did not come from a transfer, so the whole zone is requested
+    is_notified  a primary server has sent NOTIFY since the last comparison began
+    """
 
     zone: Zone
     due: float
@@ -60,7 +65,7 @@ class _Followed:
 
 
 class SecondaryZones:
-    """Does so at the one node of several for which `is_responsible` is true. `clock` is monotonic."""
+    """Follows the zones at the one node of several for which `is_responsible` is true. `clock` is monotonic."""
 
     def __init__(
         self,
@@ -75,29 +80,30 @@ class SecondaryZones:
         self._primaries = PrimaryServers(node, destinations)
         self._zones: Mapping[str, Zone] | None = None
         self._followed: dict[str, _Followed] = {}
-        self._slots = defaultdict[Sequence[str], asyncio.Semaphore](partial(asyncio.Semaphore, AT_ONCE))
+        self._slots: defaultdict[Sequence[str], asyncio.Semaphore] = defaultdict(
+            partial(asyncio.Semaphore, MAX_ZONES_PER_PRIMARY)
+        )
         self._notified = asyncio.Event()
 
     async def run(self) -> None:
-        """Until cancelled."""
-        self._zones, self._followed = None, {}  # after an internal error
+        """Runs until cancelled. After an internal error it is called again, and begins anew."""
+        self._zones = None
+        self._followed = {}
         async with asyncio.TaskGroup() as group:
             while True:
-                for one in self._take_due():
-                    group.create_task(self._refresh(one))
-                await asyncio.sleep(SHORTEST_INTERVAL)
-                with suppress(TimeoutError):
-                    async with asyncio.timeout(INTERVAL - SHORTEST_INTERVAL):
-                        await self._notified.wait()
+                for followed in self._take_due():
+                    group.create_task(self._refresh(followed))
+                await asyncio.sleep(MIN_CHECK_INTERVAL)
+                await is_set_within(self._notified, CHECK_INTERVAL - MIN_CHECK_INTERVAL)
                 self._notified.clear()
 
     def notify(self, zone: str) -> None:
         """Compares the zone at once: a primary server says that it has changed. If that happens during a comparison or
         transfer, another one follows."""
-        if one := self._followed.get(zone):
-            one.is_notified = True
-            if not one.is_running:
-                one.due = self._clock()
+        if followed := self._followed.get(zone):
+            followed.is_notified = True
+            if not followed.is_running:
+                followed.due = self._clock()
                 self._notified.set()
 
     async def refresh(self) -> None:
@@ -110,15 +116,20 @@ class SecondaryZones:
             self._followed = {}
             self._node.problems.clear(PROBLEM)
             return ()
-        if (zones := self._node.config.zones) is not self._zones:
+        zones = self._node.config.zones
+        if zones is not self._zones:
             self._note(zones)
-        due = [one for one in self._followed.values() if one.due <= self._clock() and not one.is_running]
-        for one in due:
-            one.is_running = True
+        due = [
+            followed
+            for followed in self._followed.values()
+            if followed.due <= self._clock() and not followed.is_running
+        ]
+        for followed in due:
+            followed.is_running = True
         return due
 
     def _note(self, zones: Mapping[str, Zone]) -> None:
-        """Takes over changed documents. What an operator changed is compared at once, and transferred as a whole."""
+        """Follows changed documents. A zone that an operator changed is compared at once, and transferred whole."""
         is_start = self._zones is None
         before = self._followed
         self._zones = zones
@@ -129,45 +140,51 @@ class SecondaryZones:
             known = before.get(name)
             if known is None or source_of(known.zone) != source_of(zone):
                 known = _Followed(zone, self._clock(), whole=not is_start)
-            elif not (known.is_running or known.zone.records is zone.records or known.zone.records == zone.records):
+            elif not known.is_running and not _has_same_records(known.zone, zone):
                 known.whole = True
                 known.due = self._clock()
             known.zone = zone
             self._followed[name] = known
         self._report()
 
-    async def _refresh(self, one: _Followed) -> None:
-        async with self._slots[one.zone.primaries]:
-            one.is_notified = False
+    async def _refresh(self, followed: _Followed) -> None:
+        async with self._slots[followed.zone.primaries]:
+            followed.is_notified = False
             wait = 0
             try:
-                await self._update(one)
-                one.problem = None
+                await self._update(followed)
+                followed.problem = None
             except TransferFailed as failure:
-                one.problem = reason_of(failure)
+                followed.problem = reason_of(failure)
             except Conflict as conflict:
-                log.info(f"zone {one.zone.name} not written: {conflict}")
+                log.info(f"zone {followed.zone.name} not written: {conflict}")
             except TrunklineError as error:  # the store cannot be written, which it reports itself
-                log.warning(f"zone {one.zone.name} not written: {error}")
+                log.warning(f"zone {followed.zone.name} not written: {error}")
             except Exception as error:
-                cause = note_internal_error(f"the transfer of zone {one.zone.name}", error)
-                one.problem = not_transferred(one.zone, [cause])
-                wait = LONGEST
-        one.due = self._clock()
-        if not one.is_notified:
-            one.due += wait or next_check(one.zone, failed=one.problem is not None)
-        one.is_running = False
+                cause = note_internal_error(f"the transfer of zone {followed.zone.name}", error)
+                followed.problem = not_transferred(followed.zone, [cause])
+                wait = MAX_REFRESH
+        followed.due = self._clock()
+        if not followed.is_notified:
+            followed.due += wait or next_check(followed.zone, failed=followed.problem is not None)
+        followed.is_running = False
         self._report()
 
-    async def _update(self, one: _Followed) -> None:
+    async def _update(self, followed: _Followed) -> None:
         """Transfers the zone from the first primary server that has it, if that has a newer serial."""
-        server, records = await self._primaries.records(one.zone, None if one.whole else one.zone.soa_serial)
+        known_serial = None if followed.whole else followed.zone.soa_serial
+        server, records = await self._primaries.records(followed.zone, known_serial)
         if records is not None:
-            one.zone = await write_records(self._node, one.zone, records, server)
-            one.whole = False
+            followed.zone = await write_records(self._node, followed.zone, records, server)
+            followed.whole = False
 
     def _report(self) -> None:
-        report(self._node.problems, PROBLEM, [one.problem for one in self._followed.values() if one.problem])
+        reasons = [followed.problem for followed in self._followed.values() if followed.problem]
+        self._node.problems.note(PROBLEM, summarize(reasons))
+
+
+def _has_same_records(first: Zone, second: Zone) -> bool:
+    return first.records is second.records or first.records == second.records
 
 
 def next_check(zone: Zone, *, failed: bool) -> int:
@@ -175,18 +192,17 @@ def next_check(zone: Zone, *, failed: bool) -> int:
     within the limits."""
     soa = zone.contents.sets.get(zone.contents.origin, {}).get(RdataType.SOA)
     if soa is None:
-        return SHORTEST
+        return MIN_REFRESH
     rdata = soa.rdatas[0]
     wanted = rdata.retry if failed else rdata.refresh  # type: ignore[attr-defined]
-    return min(max(wanted, SHORTEST), LONGEST)
+    return min(max(wanted, MIN_REFRESH), MAX_REFRESH)
 
 
-def report(problems: Problems, code: str, found: Sequence[Reason]) -> None:
-    """Replaces what was reported with this code before."""
-    if not found:
-        problems.clear(code)
-    elif len(found) == 1:
-        problems.report(code, found[0])
-    else:
-        more = max(len(found) - MAX_REPORTED, 0) or None
-        problems.report(code, Reason("zones_not_transferred", causes=tuple(found[:MAX_REPORTED]), more=more))
+def summarize(reasons: Sequence[Reason]) -> Reason | None:
+    """One reason for the problems of several zones; None if there are none."""
+    if not reasons:
+        return None
+    if len(reasons) == 1:
+        return reasons[0]
+    unnamed = reasons[MAX_NAMED_ZONES:]
+    return Reason("zones_not_transferred", causes=tuple(reasons[:MAX_NAMED_ZONES]), more=len(unnamed) or None)

@@ -23,14 +23,14 @@ Order = tuple[tuple[bytes, ...], bool, RdataType]
 
 
 class ReceivedZone(TransactionManager):
-    """The transfer changes the present records of `zone`; with `whole`, it begins without any."""
+    """The records of `zone`, which a transfer changes. With `whole`, the transfer begins without any records."""
 
     def __init__(self, zone: Zone, *, whole: bool) -> None:
         self._zone = zone
         self.is_whole = whole
         self.origin = zone.contents.origin
         self.changed: Mapping[Key, Mapping[RdataType, Rdataset]] = {}
-        """The changed record sets, each divided by the type that its signatures are for; empty if deleted."""
+        """The changed record sets; empty if deleted. Each is divided by the type that it covers, as RRSIG sets are."""
 
     def writer(self, replacement: bool = False) -> Transaction:
         """See TransactionManager."""
@@ -45,37 +45,46 @@ class ReceivedZone(TransactionManager):
         return dns.rdataclass.IN
 
     def present(self, key: Key) -> dict[RdataType, Rdataset]:
-        """A record set before the transfer, divided in the same way."""
+        """A record set before the transfer, divided as in `changed`."""
         name, type_ = key
-        found = self._zone.contents.sets.get(name, {}).get(type_)
+        record_set = self._zone.contents.sets.get(name, {}).get(type_)
+        if record_set is None:
+            return {}
         divided: dict[RdataType, Rdataset] = {}
-        for rdata in found.rdatas if found else ():
-            one = divided.setdefault(rdata.covers(), Rdataset(self.get_class(), type_, rdata.covers()))
-            one.add(rdata, found.ttl if found else 0)
+        for rdata in record_set.rdatas:
+            rdataset = divided.setdefault(rdata.covers(), Rdataset(self.get_class(), type_, rdata.covers()))
+            rdataset.add(rdata, record_set.ttl)
         return divided
 
     def record_sets(self) -> tuple[RecordSet, ...]:
         """All record sets in canonical order, so that the same records always give the same document. Unchanged ones
         are the same objects as before."""
-        if self.is_whole:
-            known = {(one.name, one.type, one.ttl, one.data): one for one in self._zone.records}
-            found = sorted((_order(key), _texts(key, sets.values())) for key, sets in self.changed.items() if sets)
-            return tuple(known.get(texts) or _record_set(texts) for _, texts in found)
-        records: list[RecordSet | None] = [*self._zone.records]
-        added = list[tuple[Order, RecordSet]]()
-        for key, sets in self.changed.items():
-            one = _record_set(_texts(key, sets.values())) if sets else None
-            if present := self._zone.contents.sets.get(key[0], {}).get(key[1]):
-                records[int(present.field.rpartition(".")[2])] = one
-            elif one:
-                added.append((_order(key), one))
-        kept = [one for one in records if one]
-        for order, one in added:
-            kept.insert(bisect_left(kept, order, key=self._order_of), one)
-        return tuple(kept)
+        return self._after_whole_transfer() if self.is_whole else self._after_changes()
 
-    def _order_of(self, one: RecordSet) -> Order:
-        return _order((dns.name.from_text(one.name, self.origin), dns.rdatatype.from_text(one.type)))
+    def _after_whole_transfer(self) -> tuple[RecordSet, ...]:
+        existing = {(old.name, old.type, old.ttl, old.data): old for old in self._zone.records}
+        received = sorted((_order(key), _texts(key, sets.values())) for key, sets in self.changed.items() if sets)
+        return tuple(existing.get(texts) or _record_set(texts) for _, texts in received)
+
+    def _after_changes(self) -> tuple[RecordSet, ...]:
+        records: list[RecordSet | None] = list(self._zone.records)
+        added: list[tuple[Order, RecordSet]] = []
+        for key, sets in self.changed.items():
+            name, type_ = key
+            new = _record_set(_texts(key, sets.values())) if sets else None
+            if old := self._zone.contents.sets.get(name, {}).get(type_):
+                _, _, index = old.field.rpartition(".")  # the field is like "records.17"
+                records[int(index)] = new
+            elif new:
+                added.append((_order(key), new))
+        result = [record_set for record_set in records if record_set]
+        for order, new in added:
+            result.insert(bisect_left(result, order, key=self._order_of), new)
+        return tuple(result)
+
+    def _order_of(self, record_set: RecordSet) -> Order:
+        name = dns.name.from_text(record_set.name, self.origin)
+        return _order((name, dns.rdatatype.from_text(record_set.type)))
 
 
 class _Changes(Transaction):
@@ -89,10 +98,11 @@ class _Changes(Transaction):
 
     def _sets(self, name: dns.name.Name, type_: RdataType) -> dict[RdataType, Rdataset]:
         key = name, type_
-        found = self._edited.get(key)
-        if found is None:
-            found = self._edited[key] = {} if self.replacement else self.manager.present(key)
-        return found
+        sets = self._edited.get(key)
+        if sets is None:
+            sets = {} if self.replacement else self.manager.present(key)
+            self._edited[key] = sets
+        return sets
 
     def _get_rdataset(self, name: dns.name.Name, rdtype: RdataType, covers: RdataType) -> Rdataset | None:
         return self._sets(name, rdtype).get(covers)
@@ -110,6 +120,7 @@ class _Changes(Transaction):
 
 
 Texts = tuple[str, str, int, tuple[str, ...]]
+"""The name, type, TTL and data of a record set, as in a document."""
 
 
 def _order(key: Key) -> Order:
@@ -121,9 +132,9 @@ def _order(key: Key) -> Order:
 def _texts(key: Key, sets: Iterable[Rdataset]) -> Texts:
     """The fields of a record set in a document."""
     name, type_ = key
-    divided = sorted(sets, key=lambda one: one.covers)
-    data = tuple(rdata.to_text() for one in divided for rdata in sorted(one))
-    return name.to_text(), dns.rdatatype.to_text(type_), min(one.ttl for one in divided), data
+    divided = sorted(sets, key=lambda rdataset: rdataset.covers)
+    data = tuple(rdata.to_text() for rdataset in divided for rdata in sorted(rdataset))
+    return name.to_text(), dns.rdatatype.to_text(type_), min(rdataset.ttl for rdataset in divided), data
 
 
 def _record_set(texts: Texts) -> RecordSet:

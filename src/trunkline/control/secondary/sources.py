@@ -1,7 +1,7 @@
 """The address that NOTIFY and zone transfers leave from.
 
-Other name servers accept both only from addresses that they know. These are the ones that a node answers at, while the
-system would select any address of the machine.
+Other name servers accept both only from addresses that they know: the addresses that a node answers at. The system
+would select any address of the machine.
 """
 
 from __future__ import annotations
@@ -20,8 +20,8 @@ _ANY_PORT = 53
 
 
 class Sources:
-    """`addresses` are those that other servers know; without any, the system selects one. `destinations` are the
-    networks that this process may connect to."""
+    """Selects source addresses. Other servers know the `addresses`; without any, the system selects one.
+    `destinations` are the networks that this process may connect to."""
 
     def __init__(self, addresses: Sequence[str] = (), destinations: Destinations = DEFAULT) -> None:
         self._addresses = addresses
@@ -29,7 +29,7 @@ class Sources:
         self._accepted: dict[str, str | None] = {}
 
     def targets(self, server: str) -> Iterator[Target]:
-        """A server as in the document of a zone, once for each source address to try."""
+        """The targets for a server as a zone's document names it, one for each source address to try."""
         address, port = read_primary(server)
         for source in self.towards(address):
             yield Target(address, port, destinations=self._destinations, source=source)
@@ -37,33 +37,46 @@ class Sources:
     def towards(self, server: str) -> Sequence[str | None]:
         """The source addresses to try for the server with this IP address, the best first.
 
-        The one that the system selects is always among them, because the server may know only that: None, unless it is
-        one of `addresses`. What the server accepted last comes first, because others may only end in a timeout.
+        The address that the system selects is always among them, because the server may know only that one. It is
+        given as None, unless it is one of `addresses`. The address that the server accepted last comes first, because
+        the others may only lead to a timeout.
         """
         selected = _source_towards(server)
-        is_here = selected == server or ip_address(server).is_loopback
-        found: list[str | None] = [one for one in self._addresses if _is_usable(one, server, is_here=is_here)]
-        found.sort(key=lambda one: one != selected)
-        if selected not in found:
-            found.append(None)
-        return sorted(found, key=lambda one: one != self._accepted.get(server, found[0]))
+        is_local = selected == server or ip_address(server).is_loopback
+        sources: list[str | None] = [
+            address for address in self._addresses if _is_usable(address, server, is_local=is_local)
+        ]
+        if selected not in sources:
+            sources.append(None)
+        else:
+            _move_to_front(sources, selected)
+        if server in self._accepted:
+            _move_to_front(sources, self._accepted[server])
+        return sources
 
     def accepted(self, target: Target) -> None:
-        """The server accepts this source address."""
+        """Notes that the server has accepted the source address of this target."""
         self._accepted[target.endpoint] = target.source
 
 
 def known_addresses(chosen: Sequence[str], dns: Iterable[tuple[str, int]]) -> Sequence[str]:
-    """Those that an operator chose; for a family without any, those that the node answers DNS at."""
-    families = {family_of(one) for one in chosen}
+    """The addresses that an operator chose and, for a family without any, the addresses that the node answers at."""
+    families = {family_of(address) for address in chosen}
     others = (host for host, _ in dns if family_of(host) not in families and not ip_address(host).is_unspecified)
     return *chosen, *dict.fromkeys(others)
 
 
-def _is_usable(source: str, server: str, *, is_here: bool) -> bool:
-    """Linux would also send from ::1 to other machines, which cannot respond."""
-    has_family = family_of(source) == family_of(server)
-    return has_family and (is_here or not ip_address(source).is_loopback) and bool(_source_towards(server, source))
+def _move_to_front(sources: list[str | None], first: str | None) -> None:
+    sources.sort(key=lambda source: source != first)
+
+
+def _is_usable(source: str, server: str, *, is_local: bool) -> bool:
+    """Whether the server can be reached from this address, and can respond to it."""
+    if family_of(source) != family_of(server):
+        return False
+    if ip_address(source).is_loopback and not is_local:  # Linux would also send from ::1 to other machines
+        return False
+    return _source_towards(server, source) is not None
 
 
 def _source_towards(server: str, source: str = "") -> str | None:

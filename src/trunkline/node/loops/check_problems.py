@@ -28,7 +28,7 @@ CAUSES = {
 """The causes that prevent all checks."""
 
 _RESOURCE_SHORTAGES = {LocalCause.PORTS, LocalCause.DESCRIPTORS, LocalCause.MEMORY}
-"""These resources are also needed to resolve names. Without them the state of the resolver is unknown."""
+"""Shortages of resources that are also needed to resolve names. During one, the state of the resolver is unknown."""
 
 
 class CheckProblems(Loop):
