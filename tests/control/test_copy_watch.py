@@ -20,6 +20,8 @@ from trunkline.control.secondary import copy_watch
 from trunkline.control.secondary.copy_watch import LATE_AFTER, PROBLEM, CopyWatch
 from trunkline.documents.monitors.requests import UdpReply
 from trunkline.documents.zones.serial import published_serial
+from trunkline.errors import StoreNotWritable
+from trunkline.node.loops.loop import Now
 from trunkline.probes.target import Target
 
 pytestmark = pytest.mark.anyio
@@ -55,29 +57,29 @@ class Watched:
     """A node with a zone that one secondary server copies."""
 
     def __init__(self, harness: NodeHarness, secondary: Secondary) -> None:
-        self._harness = harness
+        self.harness = harness
         self.secondary = secondary
         self._now = 0.0
-        self._watch = CopyWatch(harness.node, clock=lambda: self._now)
+        self._watch = CopyWatch(harness.node)
         self.others: tuple[str, ...] = ()
 
     async def write(self, ttl: int) -> int:
         """Changes the zone; returns the new serial."""
         zone = given.zone(secondaries=[*self.others, self.secondary.address], ttl=ttl)
-        return (await apply(self._harness.node, [zone], by=given.ANN, why="")).revision
+        return (await apply(self.harness.node, [zone], by=given.ANN, why="")).revision
 
     @property
     def serial(self) -> int:
         """The zone's serial in the newest documents."""
-        config = self._harness.node.config
+        config = self.harness.node.config
         return published_serial(config, config.zones["example.com"])
 
     async def problem(self, after: float = LATE_AFTER) -> str:
         """What is reported after so many seconds; "" for nothing."""
-        await self._watch.compare()
+        await self.harness.node.loops.step(self._watch, Now(0.0, self._now))
         self._now += after
-        await self._watch.compare()
-        found = [problem.message for problem in self._harness.node.problems.present if problem.code == PROBLEM]
+        await self.harness.node.loops.step(self._watch, Now(0.0, self._now))
+        found = [problem.message for problem in self.harness.node.problems.present if problem.code == PROBLEM]
         return found[0] if found else ""
 
 
@@ -133,6 +135,26 @@ async def test_the_zone_gets_a_higher_serial_than_a_server_that_is_ahead(
         watch.secondary.serial = 2026122299
         await watch.write(2)
         assert "ignores the nodes' lower serial" in await watch.problem()
+
+
+async def test_a_server_that_is_ahead_is_reported_while_the_higher_serial_cannot_be_written(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def serial_at(*_: object) -> int:
+        return 2026122201
+
+    monkeypatch.setattr(copy_watch, "serial_at", serial_at)
+    async with watched(tmp_path) as watch:
+        await watch.write(1)
+        watch.secondary.serial = 2026122201
+        watch.harness.store.full = True
+        for _ in range(2):
+            with pytest.raises(StoreNotWritable):
+                await watch.problem()
+        assert any("ignores the lower" in problem.message for problem in watch.harness.node.problems.present)
+        watch.harness.store.full = False
+        await watch.problem(after=0)
+        assert watch.serial == 2026122202
 
 
 async def test_an_internal_error_with_one_server_does_not_stop_the_others(

@@ -180,9 +180,14 @@ async def test_a_step_that_hangs_is_cancelled_and_counts_as_a_failure() -> None:
 
 
 @pytest.mark.usefixtures("immediate_retries")
-async def test_a_full_disk_is_retried_and_is_no_problem_of_the_loop() -> None:
-    loop = WithStore(*[StoreNotWritable("the disk is full")] * FAILURES_UNTIL_PROBLEM)
-    async with Setup(loop).running(with_store=True) as setup:
+@pytest.mark.parametrize(
+    ("kind", "error"), [(WithStore, StoreNotWritable("the disk is full")), (Scripted, StoreUnreadable("no store"))]
+)
+async def test_a_failure_of_the_store_is_retried_and_is_no_problem_of_the_loop(
+    kind: type[Scripted], error: Exception
+) -> None:
+    loop = kind(*[error] * FAILURES_UNTIL_PROBLEM)
+    async with Setup(loop).running(with_store=loop.needs_store) as setup:
         await loop.wait_for_steps(FAILURES_UNTIL_PROBLEM + 1)
         assert setup.messages == {}
 

@@ -13,7 +13,6 @@ SUBMIT = "control/documents/submit.py"
 
 OTHER_WRITERS = {
     "control/internal_documents.py": "creates the first token, before there is a node",
-    "control/secondary/copy_watch.py": "a loop that raises a serial",
 }
 """The modules of `api` and `control` that write without a request."""
 

@@ -191,7 +191,7 @@ class Node:
         self.documents.tasks = self._event_log.keep, self._run_loops_with_store
 
     def _all_loops(self) -> Sequence[Loop]:
-        """The loops that derive state. A new loop is added to this list."""
+        """The loops that derive state. Only a loop of a higher layer is added elsewhere, by `serve.server`."""
         check_problems = CheckProblems(self.scheduler)
         return (
             self._active_members,

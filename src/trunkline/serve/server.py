@@ -78,6 +78,8 @@ class Server:
         self._http_server = HttpServer(app, sockets)
         members: Members = app.state.members
         node.share_clock(members.earliest_clock)
+        node.loops.cluster.is_responsible = members.is_alerting
+        node.loops.add(CopyWatch(node, destinations))
         secondary_zones = SecondaryZones(node, members.is_alerting, destinations)
         notified = NotifiedZones(node, members, secondary_zones.notify)
         self._services = {
@@ -85,7 +87,6 @@ class Server:
             "check of new revisions": Rollout(node, members).run,
             "zone transfers": secondary_zones.run,
             "NOTIFY to other servers": app.state.announcements.run,
-            "watch over secondary servers": CopyWatch(node, members.is_alerting, destinations).run,
             "answers to NOTIFY": DnsRequests(node, notified.notify).run,
         }
         if share:

@@ -109,13 +109,8 @@ class LoopRunner:
             loop.due.clear()
             try:
                 delay = await self._timed_step(loop)
-            except StoreNotWritable:  # the check of the store reports this
-                await asyncio.sleep(supervise.WRITE_RETRY_DELAY)
             except Exception as error:
-                if loop.needs_store and _is_store_lost(error):
-                    raise
-                self._note_failure(loop, error)
-                await asyncio.sleep(supervise.RESTART_DELAY)
+                await asyncio.sleep(self._retry_delay(loop, error))
             else:
                 self._note_success(loop)
                 await is_set_within(loop.due, delay)
@@ -131,6 +126,15 @@ class LoopRunner:
         cpu_used = min(time.monotonic() - now.monotonic, time.process_time() - cpu_before)
         pause = min(cpu_used / loop.max_cpu_share, MAX_CPU_PAUSE)
         return max(delay, pause)
+
+    def _retry_delay(self, loop: Loop, error: Exception) -> float:
+        """Seconds until a failed step is repeated. Raises the error if the store has to be opened again."""
+        if isinstance(error, EntryUnreadable) or not isinstance(error, StoreUnreadable):
+            self._note_failure(loop, error)
+            return supervise.RESTART_DELAY
+        if loop.needs_store and not isinstance(error, StoreNotWritable):
+            raise error
+        return supervise.WRITE_RETRY_DELAY  # the store reports its own problem
 
     def _note_failure(self, loop: Loop, error: Exception) -> None:
         message = f"the background task {loop.name} failed, and is retried in {supervise.RESTART_DELAY:g} s"
@@ -155,8 +159,3 @@ class LoopRunner:
             self._problems.note_about(LOOP_FAILING, self._failing.keys(), several(list(self._failing.values())))
         else:
             self._problems.clear(LOOP_FAILING)
-
-
-def _is_store_lost(error: Exception) -> bool:
-    """Whether the store has to be opened again. A damaged entry concerns only those who read it."""
-    return isinstance(error, StoreUnreadable) and not isinstance(error, EntryUnreadable)
