@@ -19,12 +19,14 @@ from octodns_trunkline.steering import Documents, documents_of, dynamic_data, ke
 
 __version__ = "0.2.0"
 
-STEERED = ("A", "AAAA", "CNAME")
-TIMEOUT = 300
+DEFAULT_TTL = 600
+"""Seconds; the default TTL of zones in trunkline."""
+
+REQUEST_TIMEOUT = 300
 """Seconds for one request: a large zone takes a while."""
 
 SECTIONS = ("access_domains", "pools", "addresses", "monitors", "lines")
-"""The documents of dynamic records; each refers only to later ones."""
+"""The sections with the objects of dynamic records; each refers only to later ones."""
 
 
 class TrunklineProvider(BaseProvider):
@@ -53,22 +55,23 @@ class TrunklineProvider(BaseProvider):
 
     def list_zones(self) -> list[str]:
         """All zones of the node."""
-        return sorted(f"{one['name']}." for one in self._all()["zones"])
+        return sorted(f"{zone['name']}." for zone in self._read_configuration()["zones"])
 
     def populate(self, zone: Zone, target: bool = False, lenient: bool = False) -> bool:
-        """Adds the records of the zone; whether it exists."""
-        stored = self._all()
-        found = next((one for one in stored["zones"] if f"{one['name']}." == zone.name), None)
-        if found is None:
+        """Adds the records of the zone. Returns whether the node has it."""
+        stored = self._read_configuration()
+        stored_zone = _find_zone(stored, zone.name.removesuffix("."))
+        if stored_zone is None:
             return False
-        steered = {(one["name"], one["type"]): one for one in stored["access_domains"]}
-        sets = [*_rrsets(found)]
-        for record in Record.from_rrsets(zone, sets, lenient=lenient, source=self):
+        steered = {(domain["name"], domain["type"]): domain for domain in stored["access_domains"]}
+        record_sets = list(_rrsets(stored_zone))
+        for record in Record.from_rrsets(zone, record_sets, lenient=lenient, source=self):
             zone.add_record(self._with_dynamic(record, steered, stored, lenient), lenient=lenient)
-        known = {(one.name, one._type) for one in sets}
+        known = {(record_set.name, record_set._type) for record_set in record_sets}
         for (name, type), domain in steered.items():  # a CNAME has no record beside the access domain
             is_missing = (f"{name}.", type) not in known and f"{name}.".endswith(f".{zone.name}")
-            if is_missing and (data := kept_data(domain, stored)):
+            data = kept_data(domain, stored) if is_missing else None
+            if data:
                 relative = zone.hostname_from_fqdn(f"{name}.")
                 zone.add_record(Record.new(zone, relative, data, source=self, lenient=lenient), lenient=lenient)
         return True
@@ -94,60 +97,77 @@ class TrunklineProvider(BaseProvider):
     def _apply(self, plan: Plan) -> None:
         """Makes all changes of the zone in one write, and then deletes what is no longer used."""
         name = plan.desired.name.rstrip(".")
-        stored = self._all()
-        zone = next((one for one in stored["zones"] if one["name"] == name), {"name": name})
-        records = {(one.get("name", "@"), one["type"]): one for one in zone.get("records", ())}
+        stored = self._read_configuration()
+        zone = _find_zone(stored, name) or {"name": name}
+        records = {(body.get("name", "@"), body["type"]): body for body in zone.get("records", ())}
         documents: Documents = {section: [] for section in SECTIONS}
-        gone: list[tuple[str, str]] = []
+        changed: list[tuple[str, str]] = []
         for change in plan.changes:
-            key = (change.record.name or "@", change.record._type)
-            records.pop(key, None)
-            gone.append((change.record.fqdn.rstrip("."), change.record._type))
-            if not (new := change.new):
+            owner = change.record.name or "@"
+            type = change.record._type
+            records.pop((owner, type), None)
+            changed.append((change.record.fqdn.rstrip("."), type))
+            new = change.new
+            if not new:
                 continue
-            if getattr(new, "dynamic", None):
+            is_dynamic = bool(getattr(new, "dynamic", None))
+            if is_dynamic:
                 for section, bodies in documents_of(new).items():
                     documents[section] += bodies
-            if not (getattr(new, "dynamic", None) and new._type == "CNAME"):
-                found = new.to_rrset()
-                records[key] = {"name": key[0], "type": key[1], "ttl": new.ttl, "data": found.rdatas}
-        zone = {**zone, "records": [*records.values()]}
+            if not (is_dynamic and type == "CNAME"):
+                records[owner, type] = {"name": owner, "type": type, "ttl": new.ttl, "data": new.to_rrset().rdatas}
+        zone = {**zone, "records": list(records.values())}
         self._request("POST", "/v1/apply", json={"zones": [zone], **documents})
-        for section, id in _unused(gone, stored, documents):
-            self._request("DELETE", f"/v1/{section}/{'/'.join(quote(part, safe='') for part in id.split('/'))}")
+        for section, key in _unused(changed, stored, documents):
+            quoted_key = quote(key, safe="/")
+            self._request("DELETE", f"/v1/{section}/{quoted_key}")
 
-    def _all(self) -> Documents:
-        found = self._request("GET", "/v1/documents")
-        return {section: found.get(section, []) for section in ("zones", *SECTIONS)}
+    def _read_configuration(self) -> Documents:
+        configuration = self._request("GET", "/v1/documents")
+        return {section: configuration.get(section, []) for section in ("zones", *SECTIONS)}
 
     def _request(self, method: str, path: str, **content: Any) -> Any:
         parameters = {"why": f"octoDNS {self.id}"} if method != "GET" else {}
-        response = self._http.request(method, f"{self._url}{path}", params=parameters, timeout=TIMEOUT, **content)
+        response = self._http.request(
+            method, f"{self._url}{path}", params=parameters, timeout=REQUEST_TIMEOUT, **content
+        )
         if not response.ok:
             raise ProviderException(f"{self._url}{path}: {response.text}")
         return response.json()
 
 
+def _find_zone(stored: Documents, name: str) -> dict[str, Any] | None:
+    return next((zone for zone in stored["zones"] if zone["name"] == name), None)
+
+
 def _rrsets(zone: dict[str, Any]) -> Iterator[Rrset]:
     """The record sets of a stored zone, with absolute names."""
-    for one in zone.get("records", ()):
-        if (name := one.get("name", "@")) and one["type"] in TrunklineProvider.SUPPORTS:
-            full = name if name.endswith(".") else f"{zone['name']}." if name == "@" else f"{name}.{zone['name']}."
-            yield Rrset(full, one["type"], one.get("ttl") or zone.get("ttl", 600), one["data"])
+    for record_set in zone.get("records", ()):
+        name = record_set.get("name", "@")
+        if name and record_set["type"] in TrunklineProvider.SUPPORTS:
+            ttl = record_set.get("ttl") or zone.get("ttl", DEFAULT_TTL)
+            yield Rrset(_absolute_name(name, zone["name"]), record_set["type"], ttl, record_set["data"])
 
 
-def _unused(gone: list[tuple[str, str]], stored: Documents, kept: Documents) -> Iterator[tuple[str, str]]:
-    """The documents of changed records that are not among the new ones, in the order in which they can be deleted."""
-    owners = {f"{name} {type}" for name, type in gone}
+def _absolute_name(name: str, zone_name: str) -> str:
+    if name == "@":
+        return f"{zone_name}."
+    return name if name.endswith(".") else f"{name}.{zone_name}."
+
+
+def _unused(changed: list[tuple[str, str]], stored: Documents, written: Documents) -> Iterator[tuple[str, str]]:
+    """The objects of changed records that were not written again, in the order in which they can be deleted."""
+    prefixes = {f"{name} {type}" for name, type in changed}
     for section in ("access_domains", "pools", "addresses", "monitors"):
-        names = {_key(section, one) for one in kept[section]}
-        for one in stored[section]:
+        written_keys = {_key(section, body) for body in written[section]}
+        for body in stored[section]:
             if section == "access_domains":
-                is_ours = (one["name"], one["type"]) in gone and kept_data(one, stored) is not None
+                is_ours = (body["name"], body["type"]) in changed and kept_data(body, stored) is not None
             else:
-                is_ours = " ".join(one["name"].split(" ")[:2]) in owners
-            if is_ours and _key(section, one) not in names:
-                yield section, _key(section, one)
+                first_words = body["name"].split(" ")[:2]
+                is_ours = " ".join(first_words) in prefixes
+            if is_ours and _key(section, body) not in written_keys:
+                yield section, _key(section, body)
 
 
 def _key(section: str, body: dict[str, Any]) -> str:

@@ -85,4 +85,4 @@ def test_changes_and_deletions(node, tmp_path):
     provider, plan = _plan(node, tmp_path, without)
     provider.apply(plan)
     assert _plan(node, tmp_path, without)[1] is None
-    assert provider._all()["pools"] == []
+    assert provider._read_configuration()["pools"] == []
