@@ -91,7 +91,7 @@ class NewProcess:
         await self._expect(SERVING)
 
     def make_owner(self) -> None:
-        """Tells the new process that it alone is the node from now on."""
+        """Makes the new process the only process of this node."""
         self._channel.send(OWNER)
 
     async def _expect(self, message: str) -> None:
