@@ -37,8 +37,8 @@ def git(*arguments: str) -> str:
 
 def notes(title: str) -> str:
     """The text of the section of the changelog whose heading begins with this word; empty if there is none."""
-    found = re.search(rf"^## {re.escape(title)}(?: [^\n]*)?\n(.*?)(?=^## |\Z)", CHANGELOG.read_text(), re.M | re.S)
-    return found[1].strip() if found else ""
+    section = re.search(rf"^## {re.escape(title)}(?: [^\n]*)?\n(.*?)(?=^## |\Z)", CHANGELOG.read_text(), re.M | re.S)
+    return section[1].strip() if section else ""
 
 
 def check(version: str) -> None:

@@ -49,15 +49,17 @@ def _commit(root: Path) -> tuple[float, str]:
     gets the time of its newest module."""
     # The folder may belong to another user, as when root installs from a user's clone; its code runs here anyway.
     git = ["git", "-c", f"safe.directory={root}", "--no-optional-locks", "-C", str(root)]
-    found = (root / "packaging" / "commit.txt").read_text()
+    time_and_hash = (root / "packaging" / "commit.txt").read_text()
     changes = ""
     if (root / ".git").exists():
         try:
-            found = subprocess.check_output([*git, "log", "-1", "--no-show-signature", "--format=%ct %H"], text=True)
+            time_and_hash = subprocess.check_output(
+                [*git, "log", "-1", "--no-show-signature", "--format=%ct %H"], text=True
+            )
             changes = subprocess.check_output([*git, "status", "--porcelain", "--untracked-files=no"], text=True)
         except (OSError, subprocess.CalledProcessError) as error:
             print(f"the version has no commit: {error}", file=sys.stderr)
-    if commit := re.match(r"(\d+) ([0-9a-f]{8})", found):
+    if commit := re.match(r"(\d+) ([0-9a-f]{8})", time_and_hash):
         return int(commit[1]), f"g{commit[2]}{'.modified' if changes else ''}"
     return max(file.stat().st_mtime for file in (root / "src").rglob("*.py")), "unknown"
 

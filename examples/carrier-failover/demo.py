@@ -22,7 +22,10 @@ from trunkline.demo.processes import CARRIERS, ExampleSetup, free_ports, running
 MOBILE, TELECOM, UNICOM = CARRIERS.values()
 PLAIN = "127.9.9.9"
 CLIENTS = {"mobile": "221.130.33.52", "telecom": "202.96.128.86", "unicom": "123.123.123.123", "default": "8.8.8.8"}
-INTERVAL, COUNT, TIMEOUT, MARGIN = 1.0, 2, 1.0, 0.2
+INTERVAL = 1.0
+COUNT = 2
+TIMEOUT = 1.0
+MARGIN = 0.2
 """Seconds, and consecutive failures, as in gtm.yaml. MARGIN is the additional time for a changed answer."""
 
 TIME_LIMIT = 15.0
@@ -55,19 +58,19 @@ class Demo:
         untouched = {line: self.answer(line) for line in expected if self.answer(line) == expected[line]}
         action()
         began = time.monotonic()
-        while (found := self.answer(carrier)) != expected[carrier] and time.monotonic() < began + TIME_LIMIT:
+        while (answered := self.answer(carrier)) != expected[carrier] and time.monotonic() < began + TIME_LIMIT:
             for line, before in untouched.items():
                 if line != carrier:
                     self.check(line, before, self.answer(line))
         took = time.monotonic() - began
         late = "" if took <= limit else ": late, probably because the machine is busy"
-        print(f"  {carrier} gets {_named(found)} after {took:.2f} s, of {limit:.1f} s allowed{late}")
+        print(f"  {carrier} gets {_named(answered)} after {took:.2f} s, of {limit:.1f} s allowed{late}")
 
-    def check(self, line: str, expected: set[str], found: set[str]) -> None:
+    def check(self, line: str, expected: set[str], answered: set[str]) -> None:
         """Counts and prints a wrong answer."""
-        if expected != found:
+        if expected != answered:
             self.wrong += 1
-            print(f"  WRONG: {line} gets {_named(found)}, not {_named(expected)}")
+            print(f"  WRONG: {line} gets {_named(answered)}, not {_named(expected)}")
 
     def answer(self, line: str) -> set[str]:
         """The answer for a client of this carrier."""
@@ -82,15 +85,15 @@ def run(setup: ExampleSetup, *, short: bool = False) -> int:
     demo = Demo(setup)
     detection = INTERVAL * COUNT + TIMEOUT + MARGIN
     recovery = INTERVAL + TIMEOUT + MARGIN
-    own = {"mobile": {MOBILE}, "telecom": {TELECOM}, "unicom": {UNICOM}, "default": {MOBILE}}
-    demo.show("All healthy: clients get the server on their own carrier.", own)
+    healthy = {"mobile": {MOBILE}, "telecom": {TELECOM}, "unicom": {UNICOM}, "default": {MOBILE}}
+    demo.show("All healthy: clients get the server on their own carrier.", healthy)
 
     print("\nScenario 1: the Mobile server hangs (SIGSTOP).")
-    after = own | {"mobile": {TELECOM}, "default": {TELECOM}}
+    after = healthy | {"mobile": {TELECOM}, "default": {TELECOM}}
     demo.change("mobile", lambda: setup.signal_server("mobile", signal.SIGSTOP), after, detection)
     demo.show("Clients of China Mobile get the first available address of the default line.", after)
     if short:
-        demo.change("mobile", lambda: setup.signal_server("mobile", signal.SIGCONT), own, recovery)
+        demo.change("mobile", lambda: setup.signal_server("mobile", signal.SIGCONT), healthy, recovery)
         return demo.wrong
 
     print("\nScenario 2: the Telecom server is killed as well (SIGKILL).")
@@ -107,13 +110,13 @@ def run(setup: ExampleSetup, *, short: bool = False) -> int:
     after = {line: {MOBILE} for line in CLIENTS}
     demo.change("mobile", lambda: setup.signal_server("mobile", signal.SIGCONT), after, recovery)
     demo.change("telecom", lambda: setup.start_server("telecom"), after | {"telecom": {TELECOM}}, recovery)
-    demo.change("unicom", lambda: setup.start_server("unicom"), own, recovery)
-    demo.show("All clients get the server on their own carrier again.", own)
+    demo.change("unicom", lambda: setup.start_server("unicom"), healthy, recovery)
+    demo.show("All clients get the server on their own carrier again.", healthy)
 
     setup.trunkline("disable", "gtm.example.com", "--reason", "the demo")
     demo.show("Disabled: the zone's own record answers.", {line: {PLAIN} for line in CLIENTS})
     setup.trunkline("enable", "gtm.example.com", "--reason", "the demo")
-    demo.show("Enabled again.", own)
+    demo.show("Enabled again.", healthy)
     return demo.wrong
 
 

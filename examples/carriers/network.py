@@ -70,13 +70,15 @@ def leave_network() -> None:
     group = os.getgid()
     try:
         _unshare(NEW_NETWORK | (NEW_USER if user else 0))
-        for name, text in (("setgroups", "deny"), ("uid_map", f"0 {user} 1"), ("gid_map", f"0 {group} 1")) * bool(user):
-            Path("/proc/self", name).write_text(text)
+        if user:
+            Path("/proc/self/setgroups").write_text("deny")
+            Path("/proc/self/uid_map").write_text(f"0 {user} 1")
+            Path("/proc/self/gid_map").write_text(f"0 {group} 1")
         Path("/proc/sys/net/ipv4/ip_forward").write_text("1")
     except OSError as error:
         remedy = "a container needs --privileged" if not user else "run it with sudo"
         raise NoNamespacesError(f"network namespaces cannot be created ({error.strerror}): {remedy}") from None
-    _ip("link set lo up", *(f"address add {one}/32 dev lo" for one in NODES))
+    _ip("link set lo up", *(f"address add {node}/32 dev lo" for node in NODES))
 
 
 class Host:
@@ -113,10 +115,10 @@ class Network:
         self.client = Client(f"http://{nodes[0]}:8300", token.read_text().strip())
         self._wait_until(lambda: self.client.status().ready)
         text = Path(__file__).with_name("gtm.yaml").read_text()
-        self.client.apply(one.document for one in read_texts([("gtm.yaml", text)]))
+        self.client.apply(parsed.document for parsed in read_texts([("gtm.yaml", text)]))
         for address in nodes[1:]:
             self._serve(address, "--follow", f"http://{nodes[0]}:8300", "--follow-token-file", str(token))
-        others = [f"--other-node=http://{one}:8300" for one in nodes[1:]]
+        others = [f"--other-node=http://{node}:8300" for node in nodes[1:]]
         for carrier, host in self._users.items():
             first = f"--url=http://{nodes[0]}:8300", f"--token-file={token}", "--insecure"
             self._start(host, "-m", "trunkline", "agent", "--place", carrier, *first, *others)
@@ -132,17 +134,17 @@ class Network:
     @contextmanager
     def silenced(self, carrier: str) -> Iterator[None]:
         """The agent on that carrier reaches no node, while the users still do."""
-        rules = [f"to {one} ipproto tcp blackhole" for one in NODES]
-        self._users[carrier].run(lambda: _ip(*(f"rule add {one}" for one in rules)))
+        rules = [f"to {node} ipproto tcp blackhole" for node in NODES]
+        self._users[carrier].run(lambda: _ip(*(f"rule add {rule}" for rule in rules)))
         yield
-        self._users[carrier].run(lambda: _ip(*(f"rule delete {one}" for one in rules)))
+        self._users[carrier].run(lambda: _ip(*(f"rule delete {rule}" for rule in rules)))
 
     def answer(self, carrier: str, node: str = NODES[0]) -> frozenset[str]:
         """The servers that a user on that carrier gets from a node."""
         query = dns.message.make_query(NAME, "A")
         response = self._users[carrier].run(lambda: dns.query.udp(query, node, timeout=5))
-        found = {record.address for records in response.answer for record in records}
-        return frozenset(server for server, address in SERVERS.items() if address in found)
+        answered = {record.address for records in response.answer for record in records}
+        return frozenset(server for server, address in SERVERS.items() if address in answered)
 
     def connects(self, carrier: str, server: str) -> bool:
         """Whether a user on that carrier gets a connection to the server."""
@@ -166,10 +168,12 @@ class Network:
 
     def _is_settled(self) -> bool:
         """Whether all locations have checked all servers, and all nodes know their lines."""
-        reports = [one for row in self.client.statuses(AddressStatus) for task in row.tasks for one in task.places]
-        places = [one for one in self.client.statuses(LocationStatus) if one.name in one.lines]
-        is_checked = sum(one.state == "ok" for one in reports) == 9 and len(places) == 3
-        return is_checked and all(self.answer(one, node) == {one} for one in USERS for node in self.nodes)
+        tasks = [task for address in self.client.statuses(AddressStatus) for task in address.tasks]
+        successes = [report for task in tasks for report in task.places if report.state == "ok"]
+        located = [location for location in self.client.statuses(LocationStatus) if location.name in location.lines]
+        if len(successes) != len(SERVERS) * len(USERS) or len(located) != len(USERS):
+            return False
+        return all(self.answer(carrier, node) == {carrier} for carrier in USERS for node in self.nodes)
 
     def _wait_until(self, condition: Callable[[], object]) -> None:
         deadline = time.monotonic() + START_TIMEOUT
@@ -185,7 +189,8 @@ class Network:
 def running(nodes: int = 1) -> Iterator[Network]:
     """The network with one or two nodes, when all users get their own server. Raises NoNamespacesError."""
     leave_network()
-    for name in [one for one in os.environ if one.startswith("TRUNKLINE_") or one.lower().endswith("_proxy")]:
-        del os.environ[name]
+    for name in list(os.environ):
+        if name.startswith("TRUNKLINE_") or name.lower().endswith("_proxy"):
+            del os.environ[name]
     with TemporaryDirectory(prefix="trunkline-carriers-") as folder, ExitStack() as stack:
         yield Network(Path(folder), stack, NODES[:nodes])

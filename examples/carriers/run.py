@@ -27,7 +27,7 @@ HELP = "Keys: 1 to 9 cut or repair a path, 0 repairs all, b switches by_line on 
 
 def screen(network: Network, *, by_line: bool) -> Group:
     """The answers are those of real queries from each carrier's network, and each is tried with a connection."""
-    table = Table("users on", *(f"server-{one}" for one in SERVERS), "get", box=None, padding=(0, 1))
+    table = Table("users on", *(f"server-{server}" for server in SERVERS), "get", box=None, padding=(0, 1))
     for carrier in USERS:
         paths = [
             Text(f"{key} cut", "bold red") if path in network.broken else Text(f"{key} ok", "green")
@@ -35,10 +35,12 @@ def screen(network: Network, *, by_line: bool) -> Group:
             if path[0] == carrier
         ]
         servers = sorted(network.answer(carrier))
-        works = any(network.connects(carrier, one) for one in servers)
+        works = any(network.connects(carrier, server) for server in servers)
         gets = f"server-{servers[0]}" if len(servers) == 1 else "all three"
         table.add_row(carrier, *paths, Text(gets, "green") if works else Text(f"{gets}: unreachable", "bold red"))
-    health = (f"{one.name}: {one.because}" for one in network.client.statuses(AddressStatus) if one.health != "ok")
+    health = (
+        f"{server.name}: {server.because}" for server in network.client.statuses(AddressStatus) if server.health != "ok"
+    )
     problems = (Text(problem.message, "yellow") for problem in network.client.status().problems)
     title = Text(f"{NAME}, by_line: {str(by_line).lower()}", "bold")
     return Group(title, "", table, "", *map(Text, health), *problems, Text(HELP, "dim"))

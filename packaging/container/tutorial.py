@@ -34,9 +34,9 @@ def main() -> int:
         setup.trunkline("apply", str(DEMO_FOLDER / "gtm.yaml"))
         _wait_until("all servers are healthy", setup.all_healthy)
         demo = Demo(setup)
-        own = {"mobile": {MOBILE}, "telecom": {TELECOM}, "unicom": {UNICOM}, "default": {MOBILE}}
-        demo.show("All healthy.", own)
-        after = own | {"mobile": {TELECOM}, "default": {TELECOM}}
+        healthy = {"mobile": {MOBILE}, "telecom": {TELECOM}, "unicom": {UNICOM}, "default": {MOBILE}}
+        demo.show("All healthy.", healthy)
+        after = healthy | {"mobile": {TELECOM}, "default": {TELECOM}}
         demo.change("mobile", lambda: setup.signal_server("mobile", signal.SIGKILL), after, FAILOVER)
         demo.show("The Mobile server was killed.", after)
     finally:
@@ -44,11 +44,11 @@ def main() -> int:
     return min(demo.wrong, 1)
 
 
-def _wait_until(what: str, is_so: Callable[[], bool]) -> None:
+def _wait_until(description: str, condition: Callable[[], bool]) -> None:
     deadline = time.monotonic() + START_TIMEOUT
-    while not is_so():
+    while not condition():
         if time.monotonic() > deadline:
-            raise SystemExit(f"waited {START_TIMEOUT:g} s until {what}")
+            raise SystemExit(f"waited {START_TIMEOUT:g} s until {description}")
         time.sleep(0.1)
 
 

@@ -51,7 +51,7 @@ def page() -> Iterator[str]:
     yield START.format(version=version("trunkline"))
     root = typer.main.get_command(__main__.command_line())
     yield "OPTIONS OF MOST COMMANDS\n========================\n"
-    yield from _entries(one for one in root.commands["show"].params if _is_shared(one))  # type: ignore[attr-defined]
+    yield from _entries(parameter for parameter in root.commands["show"].params if _is_shared(parameter))  # type: ignore[attr-defined]
     yield "COMMANDS\n========\n"
     yield from _commands("trunkline", root)
     yield "FILES\n=====\n"
@@ -69,15 +69,17 @@ def _commands(name: str, group: Any) -> Iterator[str]:
             yield from _commands(title, command)
             continue
         yield f"{title}\n{'-' * len(title)}\n\n{_text(command.help)}\n"
-        yield from _entries(one for one in command.params if not _is_shared(one))
+        yield from _entries(parameter for parameter in command.params if not _is_shared(parameter))
 
 
 def _entries(parameters: Any) -> Iterator[str]:
-    for one in parameters:
+    for parameter in parameters:
         names = (
-            [*one.opts, *one.secondary_opts] if one.param_type_name == "option" else [one.metavar or one.name.upper()]
+            [*parameter.opts, *parameter.secondary_opts]
+            if parameter.param_type_name == "option"
+            else [parameter.metavar or parameter.name.upper()]
         )
-        yield _entry(", ".join(f"``{name}``" for name in names), _text(getattr(one, "help", "")))
+        yield _entry(", ".join(f"``{name}``" for name in names), _text(getattr(parameter, "help", "")))
 
 
 def _entry(term: str, text: str) -> str:

@@ -77,12 +77,12 @@ class Service(ExampleSetup):
 
 def node_processes() -> list[int]:
     """The processes of the service."""
-    found = []
+    process_ids = []
     for folder in Path("/proc").glob("[0-9]*"):
         words = (folder / "cmdline").read_bytes().split(b"\0")
         if words[0].startswith(b"/usr/lib/trunkline/") and b"serve" in words:
-            found.append(int(folder.name))
-    return found
+            process_ids.append(int(folder.name))
+    return process_ids
 
 
 def nodes_for_another_user() -> str:
