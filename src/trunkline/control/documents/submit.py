@@ -134,7 +134,8 @@ class _Submission:
                     return result
                 # Nothing was written: the request is repeated, or it changes nothing that this node knows of.
                 if first_result := await self._catch_up_and_find_first_result():
-                    return first_result if first_result.documents else replace(result, revision=first_result.revision)
+                    is_same_outcome = not first_result.documents and not result.documents
+                    return replace(first_result, warnings=result.warnings) if is_same_outcome else first_result
                 if self._node.config.revision == revision:
                     return result
             has_caught_up = True
