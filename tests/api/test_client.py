@@ -18,7 +18,8 @@ from trunkline.errors import DocumentError, Problem, TrunklineError, Unauthorize
 from trunkline.reasons.reason import text
 from trunkline.results.status import AddressStatus
 
-FAMILY = TrunklineError.__subclasses__()
+FAMILY = [kind for kind in TrunklineError.__subclasses__() if kind.__module__ == errors.__name__]
+"""The errors that reach clients. Other modules have private ones, which are only known once they are imported."""
 
 
 def client_of(error: Exception) -> Client:
