@@ -2,23 +2,32 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from functools import partial
-from typing import Annotated
+from pathlib import Path
+from typing import Annotated, TypeVar
 
 import typer
 
 from trunkline.cli.changes import ListAll, print_change, render_applied, render_plan
 from trunkline.cli.errors import HAS_CHANGES
 from trunkline.cli.files import located, read_paths, reading_warnings
+from trunkline.cli.json_files import count_objects, unvalidated_sections
 from trunkline.cli.options import AllNodes, IfRevision, Origin, Paths, Reason
 from trunkline.cli.progress import waiting_for_node
 from trunkline.cli.session import Session
 from trunkline.cli.zone_files import documents_to_apply
+from trunkline.client.documents import Documents
 from trunkline.documents.reading.read import ParsedDocument
-from trunkline.errors import DocumentError
+from trunkline.errors import DocumentError, Problem
+from trunkline.results.documents import ApplyResult, Plan
 from trunkline.runtime.memory import gc_paused
+
+R = TypeVar("R", bound=ApplyResult | Plan)
+
+Send = Callable[[Documents], R]
+Parsed = tuple[ParsedDocument, ...]
 
 Prune = Annotated[
     bool,
@@ -44,11 +53,8 @@ def apply(
     For example: trunkline apply gtm.yaml --reason 'a second data centre'
     """
     session.refuse_without_token()
-    parsed = read_paths(paths, origin)
-    with problems_located(parsed), waiting_for_node(len(parsed)):
-        documents = documents_to_apply(session.client, parsed)
-        result = session.client.apply(documents, why=reason, prune=prune, expected=if_revision)
-    result = session.client.replace(result, warnings=(*reading_warnings(parsed), *result.warnings))
+    send = partial(session.client.apply, why=reason, prune=prune, expected=if_revision)
+    result, parsed = _send_files(session, paths, origin, send)
     locate = partial(located, parsed=parsed)
     print_change(session, result, wait, partial(render_applied, locate=locate))
 
@@ -67,19 +73,62 @@ def plan(
     For example: trunkline plan gtm.yaml --prune
     """
     session.refuse_without_token()
-    parsed = read_paths(paths, origin)
-    with problems_located(parsed), waiting_for_node(len(parsed)):
-        documents = documents_to_apply(session.client, parsed)
-        result = session.client.plan(documents, prune=prune)
-    result = session.client.replace(result, warnings=(*reading_warnings(parsed), *result.warnings))
+    send = partial(session.client.plan, prune=prune)
+    result, parsed = _send_files(session, paths, origin, send)
     locate = partial(located, parsed=parsed)
     session.print(result, render_plan(result, locate, list_all=list_all))
     if detailed and (result.documents or result.answers):
         raise typer.Exit(HAS_CHANGES)
 
 
+def _send_files(session: Session, paths: Sequence[Path], origin: str | None, send: Send[R]) -> tuple[R, Parsed]:
+    """Sends the objects in the files. Returns the result, and the objects with which its warnings can be located.
+
+    Large JSON files are validated here only if the node has something to report, because that needs file and line.
+    """
+    sections = None if origin else unvalidated_sections(session.client, paths)
+    if sections is None:
+        return _send_parsed(session, read_paths(paths, origin), send)
+    try:
+        with waiting_for_node(count_objects(sections)):
+            result = send(sections)
+    except Exception as error:
+        parsed = read_paths(paths)  # mistakes in the files are reported first
+        if _is_about_request_body(error):  # validation may have corrected the cause
+            return _send_parsed(session, parsed, send)
+        with problems_located(parsed):
+            raise
+    if not result.warnings:
+        return result, ()
+    try:
+        parsed = read_paths(paths)
+    except DocumentError:  # a node of another release has accepted more than this release would
+        return result, ()
+    node_warnings = [warning for warning in result.warnings if not _is_in_request_body(warning)]
+    return session.client.replace(result, warnings=(*reading_warnings(parsed), *node_warnings)), parsed
+
+
+def _send_parsed(session: Session, parsed: Parsed, send: Send[R]) -> tuple[R, Parsed]:
+    with problems_located(parsed), waiting_for_node(len(parsed)):
+        result = send(documents_to_apply(session.client, parsed))
+    return session.client.replace(result, warnings=(*reading_warnings(parsed), *result.warnings)), parsed
+
+
+def _is_about_request_body(error: Exception) -> bool:
+    if not isinstance(error, DocumentError):
+        return False
+    is_too_large = any(problem.reason.code == "documents_too_large" for problem in error.problems)
+    return is_too_large or any(map(_is_in_request_body, error.problems))
+
+
+def _is_in_request_body(problem: Problem) -> bool:
+    """Whether the problem is at a path in the request, such as body.pools.3, and not in a named object."""
+    first_step, _, _ = problem.place.partition(".")
+    return first_step == "body"
+
+
 @contextmanager
-def problems_located(parsed: tuple[ParsedDocument, ...]) -> Iterator[None]:
+def problems_located(parsed: Parsed) -> Iterator[None]:
     """Adds file and line to the problems that the node reports within this block."""
     try:
         yield

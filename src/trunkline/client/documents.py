@@ -24,6 +24,9 @@ from trunkline.results.status import Dependencies
 
 T = TypeVar("T")
 
+Documents = Iterable[Document] | Mapping[str, Sequence[Json]]
+"""Documents as objects, or as JSON by section. Only the node validates JSON."""
+
 ZONE_FILE = "text/dns"
 
 _ETAG = re.compile(r'(?:W/)?"(\d+)"')
@@ -124,18 +127,18 @@ class DocumentClient(HttpConnection):
         return self.read(Plan, "GET", "/v1/rename", {"kind": kind, "key": key, "to": new})
 
     def apply(
-        self, documents: Iterable[Document], *, why: str = "", prune: bool = False, expected: int | None = None
+        self, documents: Documents, *, why: str = "", prune: bool = False, expected: int | None = None
     ) -> ApplyResult:
         """Atomically creates or replaces these documents.
 
         `prune` deletes all other documents. `expected` is the revision of the store.
         """
         query = {"why": why, "prune": prune, "expected": expected}
-        return self.write(ApplyResult, "POST", "/v1/apply", query, **_json_content(sections_of(documents)))
+        return self.write(ApplyResult, "POST", "/v1/apply", query, **_json_content(documents))
 
-    def plan(self, documents: Iterable[Document], *, prune: bool = False) -> Plan:
+    def plan(self, documents: Documents, *, prune: bool = False) -> Plan:
         """What `apply` would change, without a write."""
-        return self.read(Plan, "POST", "/v1/plan", {"prune": prune}, **_json_content(sections_of(documents)))
+        return self.read(Plan, "POST", "/v1/plan", {"prune": prune}, **_json_content(documents))
 
     def edit_many(self, edit: Mapping[str, Json], *, why: str = "", **filters: Json) -> ApplyResult:
         """Atomically changes many access domains. `edit` is a BulkEdit; `filters` select them as in `statuses`."""
@@ -210,12 +213,13 @@ def sections_of(documents: Iterable[Document]) -> dict[str, list[Json]]:
     return {section: bodies for section, bodies in sections.items() if bodies}
 
 
-def _json_content(body: Json) -> dict[str, Any]:
+def _json_content(documents: Documents) -> dict[str, Any]:
     """The options of a request with a large body, which Pydantic encodes faster than httpx does.
 
     Raises DocumentError if the body is too large for any node.
     """
-    content = to_json(body)
+    sections = dict(documents) if isinstance(documents, Mapping) else sections_of(documents)
+    content = to_json(sections)
     if len(content) > MAX_BODY:
         raise DocumentError([Problem("", "", Reason("documents_too_large", limit=MAX_BODY >> 20))])
     return {"content": content, "headers": {"Content-Type": "application/json"}}

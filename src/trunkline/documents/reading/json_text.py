@@ -7,6 +7,8 @@ import re
 from collections import Counter
 from typing import Any, NoReturn
 
+from trunkline.documents.reading.decode import SURROGATE
+
 _ESCAPED_SURROGATE = re.compile(r"\\u[dD][89a-fA-F]")
 """Two in a row may be a valid character."""
 
@@ -31,3 +33,14 @@ def _refuse_constant(constant: str) -> NoReturn:
 
 
 DECODER = json.JSONDecoder(object_pairs_hook=_unique_keys, parse_constant=_refuse_constant)
+
+
+def read_json(text: str) -> Any:
+    """The data of a valid JSON text, otherwise None. The YAML reader would take twenty times as long."""
+    has_invalid_bytes = not text.isascii() and SURROGATE.search(text)
+    if has_invalid_bytes or has_escaped_surrogate(text):
+        return None
+    try:
+        return DECODER.decode(text)
+    except (ValueError, RecursionError):
+        return None

@@ -13,9 +13,8 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.document import Document, Part, parts_in
 from trunkline.documents.field_problem import problems_of
 from trunkline.documents.kinds import SECTIONS
-from trunkline.documents.reading.decode import SURROGATE
 from trunkline.documents.reading.json_errors import ascii_punctuation, json_mistake
-from trunkline.documents.reading.json_text import DECODER, has_escaped_surrogate
+from trunkline.documents.reading.json_text import read_json
 from trunkline.documents.reading.known_domains import domain_in_data
 from trunkline.documents.reading.long_texts import values_too_long
 from trunkline.documents.reading.secret_values import hidden, is_secret, shown_path
@@ -201,19 +200,8 @@ def nearest(word: str, known: Sequence[str]) -> Reason:
 def _raw_from_text(source: str, text: str) -> Iterator[RawDocument]:
     from trunkline.documents.reading.yaml_text import YamlLines, read_yaml  # slow to import
 
-    data = _read_json(text) or read_yaml(source, text)
+    data = read_json(text) or read_yaml(source, text)
     return iter(()) if data is None else _raw_from_sections(data, YamlLines(source, text))
-
-
-def _read_json(text: str) -> Any:
-    """The data of a valid JSON text, otherwise None. The YAML reader would take twenty times as long."""
-    has_invalid_bytes = not text.isascii() and SURROGATE.search(text)
-    if has_invalid_bytes or has_escaped_surrogate(text):
-        return None
-    try:
-        return DECODER.decode(text)
-    except (ValueError, RecursionError):
-        return None
 
 
 def _raw_from_sections(data: Any, locate: Callable[[Path], str]) -> Iterator[RawDocument]:

@@ -1,0 +1,69 @@
+"""Prepares a request from large JSON files without validating most of their objects.
+
+The node validates every object anyway, and doing so twice would take a fifth of the time of a large import.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from pathlib import Path
+
+from trunkline.cli.limited_file import read_limited
+from trunkline.cli.zone_files import documents_to_apply
+from trunkline.client import Client, Json, sections_of
+from trunkline.documents.kinds import SECTIONS
+from trunkline.documents.reading.json_text import read_json
+from trunkline.documents.reading.read import read_data
+from trunkline.errors import DocumentError
+
+Sections = dict[str, list[Json]]
+"""The JSON of objects by section, as in a file or a request."""
+
+SENT_AS_WRITTEN = ("addresses", "pools", "access_domains")
+"""The sections in which a field with its default value means the same as a missing field."""
+
+MIN_OBJECTS = 1000
+"""Fewer objects are validated so fast that the command does it before it contacts the node."""
+
+
+def unvalidated_sections(client: Client, paths: Sequence[Path]) -> Sections | None:
+    """The sections of a request with all objects in these files; None if the files need `read_paths`."""
+    sections = _read_files(paths)
+    if sections is None:
+        return None
+    as_written = {name: sections.pop(name) for name in SENT_AS_WRITTEN if name in sections}
+    if count_objects(as_written) < MIN_OBJECTS:
+        return None
+    try:
+        parsed = read_data(sections)
+        documents = documents_to_apply(client, parsed)
+    except DocumentError:
+        return None
+    if any(item.warnings for item in parsed):
+        return None
+    sections = sections_of(documents) | as_written
+    return {name: sections[name] for name in SECTIONS if sections.get(name)}
+
+
+def count_objects(sections: Sections) -> int:
+    """The number of objects in all sections."""
+    return sum(map(len, sections.values()))
+
+
+def _read_files(paths: Sequence[Path]) -> Sections | None:
+    """The sections of all files together; None unless each file is a JSON object whose members are lists."""
+    if not all(path.suffix == ".json" and path.is_file() for path in paths):
+        return None
+    sections: Sections = {}
+    for path in dict.fromkeys(paths):
+        try:
+            data = read_json(read_limited(path).decode())
+        except (OSError, UnicodeDecodeError, DocumentError):
+            return None
+        if not isinstance(data, dict):
+            return None
+        for name, objects in data.items():
+            if not isinstance(objects, list):
+                return None
+            sections.setdefault(name, []).extend(objects)
+    return sections

@@ -1,0 +1,62 @@
+"""Large JSON files are sent before they are validated. Users see the same as if they had been validated first."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+
+from tests.cli.conftest import Run
+from trunkline.cli import apply, json_files
+from trunkline.client import Client, Json
+
+ADDRESS = {"name": "a", "endpoint": "192.0.2.1"}
+ZONE = {"name": "example.com", "records": [{"type": "NS", "data": "ns1.example.net."}]}
+POOL = {"name": "p", "addresses": ["a"]}
+DOMAIN = {"name": "www.example.com", "enabled": True, "pools": ["p"]}
+VALID = {"access_domains": [DOMAIN], "pools": [POOL], "addresses": [ADDRESS], "zones": [ZONE]}
+
+CASES = {
+    "valid": ({}, "4 created"),
+    "invalid field": ({"addresses": [ADDRESS | {"endpoint": "192.0.2.300"}]}, "gtm.json:"),
+    "unknown reference": ({"pools": [POOL | {"addresses": ["b"]}]}, "gtm.json:"),
+    "duplicate": ({"addresses": [ADDRESS, ADDRESS]}, "gtm.json:"),
+    "not an object": ({"pools": [1]}, "gtm.json:"),
+    "unknown section": ({"pool": []}, "gtm.json:"),
+    "zone without records": ({"zones": [ZONE | {"records": []}]}, "gtm.json:"),
+    "warning about the text": ({"addresses": [ADDRESS | {"enabled": "on"}]}, "warning: gtm.json:"),
+    "warning about an object": ({"pools": [POOL | {"policy": "source_nearest"}]}, "warning: gtm.json:"),
+    "half a character": ({"addresses": [ADDRESS | {"remark": "\ud800"}]}, "gtm.json:"),
+}
+
+
+@pytest.mark.parametrize(("changes", "expected"), CASES.values(), ids=CASES)
+def test_the_output_is_that_of_validated_files(
+    run: Run, monkeypatch: pytest.MonkeyPatch, changes: Json, expected: str
+) -> None:
+    Path("gtm.json").write_text(json.dumps(VALID | changes, indent=1))
+    commands = [("plan", "gtm.json"), ("plan", "gtm.json", "--json")]
+    validated = [run(*command) for command in commands]
+    assert expected in validated[0].output
+    monkeypatch.setattr(json_files, "MIN_OBJECTS", 1)
+    for command, reference in zip(commands, validated, strict=True):
+        result = run(*command)
+        assert (result.exit_code, result.output) == (reference.exit_code, reference.output)
+
+
+def test_valid_files_are_validated_only_by_the_node(run: Run, gtm: Client, monkeypatch: pytest.MonkeyPatch) -> None:
+    Path("gtm.json").write_text(json.dumps(VALID))
+    Path("more.json").write_text(json.dumps({"addresses": [{"name": "b", "endpoint": "2001:DB8::1"}]}))
+    with monkeypatch.context() as patch:
+        patch.setattr(json_files, "MIN_OBJECTS", 1)
+        patch.delattr(apply, "read_paths")
+        assert "5 created" in run("apply", "gtm.json", "more.json").output
+    assert gtm.get("address", "b").body["endpoint"] == "2001:db8::1"
+    assert "no changes" in run("apply", "gtm.json", "more.json").output
+
+
+def test_a_mistake_in_a_file_is_reported_without_a_node(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(json_files, "MIN_OBJECTS", 1)
+    Path("gtm.json").write_text(json.dumps({"addresses": [{"name": "a"}]}))
+    assert "gtm.json:1" in run("apply", "gtm.json", TRUNKLINE_URL=f"unix:{Path.cwd()}/no.sock").output
