@@ -80,7 +80,7 @@ steps: st.SearchStrategy[Step] = st.one_of(
 async def take(node: Node, step: Step, token: IdempotencyKey | None = None) -> ApplyResult | None:
     """One step; None if it was refused, which leaves all as it was."""
     what, value = step
-    account = {**ACCOUNT, "token": token}
+    account = {**ACCOUNT, "idempotency_key": token}
     does: Mapping[str, Callable[[], Any]] = {
         "apply": lambda: apply(node, value, **account),
         "prune": lambda: apply(node, value, prune=True, **account),

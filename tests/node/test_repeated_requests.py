@@ -21,7 +21,7 @@ from trunkline.store.document_codec import edit_of
 
 pytestmark = pytest.mark.anyio
 
-ACCOUNT: dict[str, Any] = {"by": given.ANN, "why": "a test", "token": IdempotencyKey.of("one", b"request")}
+ACCOUNT: dict[str, Any] = {"by": given.ANN, "why": "a test", "idempotency_key": IdempotencyKey.of("one", b"request")}
 ELSEWHERE = given.domain("two.example.com", ["Left"], policy="sequence")
 
 REQUESTS: dict[str, Callable[[Node], Awaitable[ApplyResult]]] = {
@@ -72,7 +72,7 @@ async def test_repeated_request_waits_while_another_process_has_the_store(tmp_pa
 
 
 async def test_idempotency_key_does_not_bypass_checks_of_another_request(tmp_path: Path) -> None:
-    other = {**ACCOUNT, "token": IdempotencyKey.of("one", b"another request")}
+    other = {**ACCOUNT, "idempotency_key": IdempotencyKey.of("one", b"another request")}
     async with healthy(NodeHarness(tmp_path)) as harness:
         await put(harness.node, ELSEWHERE, **ACCOUNT)
         with pytest.raises(Conflict, match="token one was used for another request"):

@@ -115,9 +115,9 @@ async def test_repeated_rollback_is_made_once_and_returns_the_same_result(tmp_pa
     token = IdempotencyKey.of("one", b"rollback")
     async with healthy(NodeHarness(tmp_path)) as harness:
         before = await switch_to_right(harness)
-        first = await rollback(harness.node, before, expected=before + 1, token=token, **ACCOUNT)
+        first = await rollback(harness.node, before, expected=before + 1, idempotency_key=token, **ACCOUNT)
         await switch_to_right(harness)
-        again = await rollback(harness.node, before, expected=before + 1, token=token, **ACCOUNT)
+        again = await rollback(harness.node, before, expected=before + 1, idempotency_key=token, **ACCOUNT)
         assert (again.revision, again.documents) == (first.revision, first.documents)
         assert harness.query("one.example.com") == {"192.0.2.2"}
 

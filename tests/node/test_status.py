@@ -61,8 +61,8 @@ async def test_repeated_release_is_made_once(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await wait_until_frozen(harness)
         once = IdempotencyKey.of("release", b"the same request")
-        first = await release_brake(harness.node, why="it is down indeed", token=once)
-        assert await release_brake(harness.node, why="it is down indeed", token=once) == first
+        first = await release_brake(harness.node, why="it is down indeed", idempotency_key=once)
+        assert await release_brake(harness.node, why="it is down indeed", idempotency_key=once) == first
         with pytest.raises(NotFound):
             await release_brake(harness.node, why="again")
 

@@ -191,9 +191,9 @@ async def test_request_that_is_sent_again_after_a_promotion_is_not_executed_agai
     late = IdempotencyKey("late", "z")
     used = [IdempotencyKey(name, name) for name in ("a", "same as before", "b")]
     for token, body in zip(used, ({"n": 1}, {"n": 1}, {"n": 2}), strict=True):
-        revision = await first.write([Edit("pool", "a", body)], **ACCOUNT, token=token)
+        revision = await first.write([Edit("pool", "a", body)], **ACCOUNT, idempotency_key=token)
     await second.catch_up()
-    await first.write([Edit("pool", "a", {"n": 2})], **ACCOUNT, token=late)
+    await first.write([Edit("pool", "a", {"n": 2})], **ACCOUNT, idempotency_key=late)
     third = await join("ns3", "ns1")  # it copies all documents, not each write
     await first.roles.hand_over(promotion("ns2"), promotion("ns1", 2))
     for store in (second, third):
@@ -201,7 +201,7 @@ async def test_request_that_is_sent_again_after_a_promotion_is_not_executed_agai
             await store.roles.promote(promotion("ns3", 3))
         for token in (*used, late):
             assert await store.written_with(token)
-            assert await store.write([Edit("pool", "a", {"n": 1})], **ACCOUNT, token=token) <= revision
+            assert await store.write([Edit("pool", "a", {"n": 1})], **ACCOUNT, idempotency_key=token) <= revision
         assert (await store.read("pool")).documents[0].body == {"n": 2}
         with pytest.raises(Conflict, match="another request"):
             await store.written_with(IdempotencyKey("a", "other"))

@@ -86,7 +86,7 @@ ACCEPTED: dict[str, tuple[Change, Change]] = {
     "another zone": (puts(given.zone("example.org")), puts(given.zone("example.net"))),
     "the same zone": (puts(given.zone("example.com", TEXT)), puts(ZONE)),
     "another name for a pool": (puts(OTHER), partial(rename, key=("pool", "Left"), new="Mobile", by=given.ANN)),
-    "a request that can be repeated": (puts(OTHER), puts(SPARE, token=IdempotencyKey.of("a", b""))),
+    "a request that can be repeated": (puts(OTHER), puts(SPARE, idempotency_key=IdempotencyKey.of("a", b""))),
     "the revision of the document": (puts(OTHER), puts(given.address("left", "192.0.2.3"), expected=1)),
     "a new document": (puts(OTHER), puts(SPARE, expected=0)),
 }

@@ -15,7 +15,7 @@ TOKEN = IdempotencyKey.of("one", b"put a")
 
 async def put(store: Store, number: int, token: IdempotencyKey | None = TOKEN, **fields: Any) -> int:
     account = {"by": "ann", "why": "a test", "at": 1.0, **fields}
-    return await store.write([Edit("pool", "a", {"n": number})], token=token, **account)
+    return await store.write([Edit("pool", "a", {"n": number})], idempotency_key=token, **account)
 
 
 async def test_a_repeated_write_returns_the_first_revision(store: Store) -> None:
@@ -66,7 +66,7 @@ async def test_a_refused_write_does_not_use_up_its_token(store: Store) -> None:
     with pytest.raises(Conflict):
         await put(store, 1, expected=7)
     with pytest.raises(ValueError, match="JSON"):
-        await store.write([Edit("pool", "a", {"n": float("nan")})], by="ann", why="", at=1.0, token=TOKEN)
+        await store.write([Edit("pool", "a", {"n": float("nan")})], by="ann", why="", at=1.0, idempotency_key=TOKEN)
     assert await store.written_with(TOKEN) is None
     assert await put(store, 1) == 1
 

@@ -25,7 +25,7 @@ async def storm(path, first):
     for n in range(first, 100_000):  # it is killed long before
         pair = [Edit("pool", side, {"n": n, "ballast": "x" * (n * 37 % 5000)}) for side in ("left", "right")]
         token = IdempotencyKey.of(f"number {n}", str(pair).encode())
-        print(await store.write(pair, by="storm", why=f"number {n}", at=float(n), token=token), flush=True)
+        print(await store.write(pair, by="storm", why=f"number {n}", at=float(n), idempotency_key=token), flush=True)
 
 asyncio.run(storm(sys.argv[1], int(sys.argv[2])))
 """

@@ -15,8 +15,8 @@ from trunkline.control.documents.change import NO_PRECONDITION, Precondition
 from trunkline.control.documents.submit import submit
 
 
-async def request(node, change, precondition=NO_PRECONDITION, *, by=ANN, why="", token=None):
-    change = replace(change, reason=why or change.reason, expected=precondition, idempotency_key=token)
+async def request(node, change, precondition=NO_PRECONDITION, *, by=ANN, why="", idempotency_key=None):
+    change = replace(change, reason=why or change.reason, expected=precondition, idempotency_key=idempotency_key)
     return await submit(node, change, by)
 
 

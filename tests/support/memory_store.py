@@ -55,7 +55,7 @@ class MemoryStore:
     def __init__(self) -> None:
         self._documents: dict[tuple[str, str], StoredText] = {}
         self._writes: list[_Write] = []  # without a gap
-        self._used: dict[str, tuple[str, _Write]] = {}  # token → digest of the request, and what it did
+        self._used: dict[str, tuple[str, _Write]] = {}  # key → digest of the request, and what it did
         self._log = MemoryLog()
         self._notifier = Notifier()
 
@@ -109,18 +109,18 @@ class MemoryStore:
         why: str,
         at: float,
         expected: Revision | None = None,
-        token: IdempotencyKey | None = None,
+        idempotency_key: IdempotencyKey | None = None,
         recheck: Recheck | None = None,
     ) -> Revision:
         """See Store.write."""
-        if token and (first := await self.written_with(token)):
+        if idempotency_key and (first := await self.written_with(idempotency_key)):
             return first.revision
         self._refuse_if_closed()
         require_store_revision(expected, self._last)
         found = text_changes(edits, lambda kind, key: self._documents.get((kind, key)))
         write = _Write(self._last + bool(found), at, by, why, found)
-        if token:
-            self._used[token.value] = (token.digest, write)
+        if idempotency_key:
+            self._used[idempotency_key.value] = (idempotency_key.digest, write)
         if found:
             self._make(write)
             self._notifier.notify()
@@ -134,13 +134,13 @@ class MemoryStore:
                 self._documents[d.document] = StoredText(d.after, write.revision)
         self._writes.append(write)
 
-    async def written_with(self, token: IdempotencyKey) -> Write | None:
+    async def written_with(self, idempotency_key: IdempotencyKey) -> Write | None:
         """See Store.written_with."""
         self._refuse_if_closed()
-        if token.value not in self._used:
+        if idempotency_key.value not in self._used:
             return None
-        digest, write = self._used[token.value]
-        token.refuse_other(digest, write.revision)
+        digest, write = self._used[idempotency_key.value]
+        idempotency_key.refuse_other(digest, write.revision)
         return write.written()
 
     def watch(self, after: Revision) -> AsyncIterator[Write]:

@@ -179,7 +179,7 @@ class StoreSession:
         *,
         by: str,
         why: str,
-        token: IdempotencyKey | None,
+        idempotency_key: IdempotencyKey | None,
         recheck: Recheck | None = None,
     ) -> Revision:
         """See Store.write. `candidate` has the documents after the edits, so that they need not be parsed again, and
@@ -189,7 +189,13 @@ class StoreSession:
         revision = 0
         try:
             revision = await self.store.write(
-                edits, by=by, why=why, at=time.time(), expected=candidate.revision, token=token, recheck=recheck
+                edits,
+                by=by,
+                why=why,
+                at=time.time(),
+                expected=candidate.revision,
+                idempotency_key=idempotency_key,
+                recheck=recheck,
             )
         finally:
             if revision <= self.config.revision:  # nothing was written, or it is in `config` already

@@ -86,9 +86,9 @@ class EtcdSource:
         """See Source.earlier_writes. There are none, because writes are deleted when they are in a checkpoint."""
         return ()
 
-    async def written_with(self, token: IdempotencyKey) -> Write | None:
+    async def written_with(self, idempotency_key: IdempotencyKey) -> Write | None:
         """See Source.written_with."""
-        use = await self.shared.use_of(token)
+        use = await self.shared.use_of(idempotency_key)
         if use is None:
             return None
         if use.made:

@@ -49,7 +49,7 @@ async def copy_of(store: Store) -> Copy:
     """All current documents and the last write."""
     contents = await store.read()
     last = await store.history(limit=1, before=contents.revision + 1)
-    keys = await store.newest_tokens(MAX_KEYS) if isinstance(store, SqliteStore | ReplicatedStore) else ()
+    keys = await store.newest_used_keys(MAX_KEYS) if isinstance(store, SqliteStore | ReplicatedStore) else ()
     return Copy(contents, last[0] if last else None, keys)
 
 
@@ -59,8 +59,8 @@ async def used_tokens(store: Store, after: Revision, writes: Sequence[SentWrite]
     if not isinstance(store, SqliteStore | ReplicatedStore):
         return ()
     if not writes:
-        return await store.tokens_between(after, after, MAX_IDLE_KEYS)
-    return await store.tokens_between(after, writes[-1].revision, MAX_KEYS)
+        return await store.used_keys_between(after, after, MAX_IDLE_KEYS)
+    return await store.used_keys_between(after, writes[-1].revision, MAX_KEYS)
 
 
 async def is_known(store: Store, revision: Revision, digest: str) -> bool:
@@ -197,7 +197,7 @@ async def write_for_other(node: Node, request: WriteRequest) -> Revision:
             why=request.why,
             at=request.at,
             expected=expected,
-            token=request.token,
+            idempotency_key=request.token,
             recheck=recheck,
         )
         await node.wait_for_revision(revision, published=False)

@@ -103,7 +103,7 @@ class LocalCopy:
                 used_keys.append(pending_keys.popleft())
             await self.add(write, used_keys)
         if pending_keys and batch.tokens != self._last_keys:
-            await self._local.keep_tokens(tuple(pending_keys))
+            await self._local.add_used_keys(tuple(pending_keys))
         self._last_keys = batch.tokens
 
     async def _copy_all(self, source: Source, after: Revision) -> None:

@@ -133,7 +133,7 @@ async def _make_offered_write(node: Node, offered: WriteRequest) -> None:
             why=offered.why,
             at=offered.at,
             expected=offered.expected,
-            token=offered.token,
+            idempotency_key=offered.token,
             recheck=recheck,
         )
 

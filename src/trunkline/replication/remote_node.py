@@ -140,15 +140,15 @@ class RemoteNode:
         """See Source.revision."""
         return await self._request(self._http, REVISION, "GET", "/revision")
 
-    async def written_with(self, token: IdempotencyKey) -> Write | None:
+    async def written_with(self, idempotency_key: IdempotencyKey) -> Write | None:
         """See Source.written_with."""
-        query = {"token": token.value, "digest": token.digest}
+        query = {"token": idempotency_key.value, "digest": idempotency_key.digest}
         try:
             return await self._request(self._http, WRITTEN, "GET", "/written", params=query)
         except Conflict:
-            if not token.former_digest:
+            if not idempotency_key.former_digest:
                 raise
-        return await self.written_with(IdempotencyKey(token.value, token.former_digest))
+        return await self.written_with(IdempotencyKey(idempotency_key.value, idempotency_key.former_digest))
 
     async def earlier_writes(self, before: Revision, *, diffs: bool) -> tuple[SentWrite, ...]:
         """See Source.earlier_writes."""

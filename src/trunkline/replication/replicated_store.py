@@ -84,8 +84,8 @@ class ReplicatedStore:
         self.prune = local.prune
         self.limit_logs = local.limit_logs
         self.prune_history = local.prune_history
-        self.tokens_between = local.tokens_between
-        self.newest_tokens = local.newest_tokens
+        self.used_keys_between = local.used_keys_between
+        self.newest_used_keys = local.newest_used_keys
         self.writable = asyncio.Event()
         """Writes wait while this is not set, such as during a promotion."""
         self.writable.set()
@@ -109,7 +109,7 @@ class ReplicatedStore:
         why: str,
         at: float,
         expected: Revision | None = None,
-        token: IdempotencyKey | None = None,
+        idempotency_key: IdempotencyKey | None = None,
         recheck: Recheck | None = None,
     ) -> Revision:
         """See Store.write. Raises StoreNotWritable while the source accepts no writes."""
@@ -118,22 +118,24 @@ class ReplicatedStore:
             await self.writable.wait()
             source = self._source_for_writes()
             if source is None:
-                return await self.local.write(edits, by=by, why=why, at=at, expected=expected, token=token)
+                return await self.local.write(
+                    edits, by=by, why=why, at=at, expected=expected, idempotency_key=idempotency_key
+                )
             require_distinct(edits)
             for edit in edits:
                 encode(edit.body or {})  # raises for a body that is not JSON, as the local store would
-            request = WriteRequest(tuple(edits), by, why, at, expected, token, rechecked=recheck is not None)
+            request = WriteRequest(tuple(edits), by, why, at, expected, idempotency_key, rechecked=recheck is not None)
             revision = await self._call_source(source.write, request, recheck)
         await self.local_copy.wait_for(revision)
         return revision
 
-    async def written_with(self, token: IdempotencyKey) -> Write | None:
+    async def written_with(self, idempotency_key: IdempotencyKey) -> Write | None:
         """See Store.written_with."""
         source = self._source_for_writes()
         async with self._deadline(WRITE_TIMEOUT):
             if source is None:
-                return await self.local.written_with(token)
-            return await self._call_source(source.written_with, token)
+                return await self.local.written_with(idempotency_key)
+            return await self._call_source(source.written_with, idempotency_key)
 
     async def catch_up(self) -> Revision:
         """See Store.catch_up."""

@@ -130,7 +130,7 @@ class Source(Protocol):
         """See Store.write."""
         ...
 
-    async def written_with(self, token: IdempotencyKey) -> Write | None:
+    async def written_with(self, idempotency_key: IdempotencyKey) -> Write | None:
         """See Store.written_with."""
         ...
 

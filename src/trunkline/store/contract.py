@@ -212,12 +212,12 @@ class Store(Protocol):
         why: str,
         at: float,
         expected: Revision | None = None,
-        token: IdempotencyKey | None = None,
+        idempotency_key: IdempotencyKey | None = None,
         recheck: Recheck | None = None,
     ) -> Revision:
         """Makes all edits or none. Returns the revision of the store once the write is durable.
 
-        With an idempotency key in `token`, a client can repeat a write whose response was lost: the repetition changes
+        With an `idempotency_key`, a client can repeat a write whose response was lost: the repetition changes
         nothing and returns the revision of the first write, whatever it expects. Raises Conflict if the key belongs to
         another request. A failed write does not use up its key.
 
@@ -230,7 +230,7 @@ class Store(Protocol):
         """
         ...
 
-    async def written_with(self, token: IdempotencyKey) -> Write | None:
+    async def written_with(self, idempotency_key: IdempotencyKey) -> Write | None:
         """The write with this idempotency key, without changes if it had no effect; None if there is none.
 
         Raises Conflict if the key belongs to another request. Keys are pruned with the history.

@@ -114,11 +114,11 @@ class SqliteStore:
         why: str,
         at: float,
         expected: Revision | None = None,
-        token: IdempotencyKey | None = None,
+        idempotency_key: IdempotencyKey | None = None,
         recheck: Recheck | None = None,
     ) -> Revision:
         """See Store.write."""
-        return await self._request_write(edits, WriteInfo(at, by, why), expected, token, copied_keys=())
+        return await self._request_write(edits, WriteInfo(at, by, why), expected, idempotency_key, copied_keys=())
 
     async def copy_write(self, write: Write, used_keys: Sequence[UsedToken]) -> None:
         """Repeats the next write of the store that this one copies, and adds the idempotency keys used until then."""
@@ -200,15 +200,15 @@ class SqliteStore:
         self._replacements += 1
         self._notifier.notify()
 
-    async def keep_tokens(self, used_keys: Sequence[UsedToken]) -> None:
+    async def add_used_keys(self, used_keys: Sequence[UsedToken]) -> None:
         """Adds idempotency keys of the store that this one copies."""
         await self._thread.run_transaction(lambda: self._used_keys.add(used_keys))
 
-    async def tokens_between(self, first: Revision, last: Revision, limit: int) -> tuple[UsedToken, ...]:
+    async def used_keys_between(self, first: Revision, last: Revision, limit: int) -> tuple[UsedToken, ...]:
         """The idempotency keys that were used at these revisions, for a copy of this store."""
         return await self._run(lambda: self._used_keys.between(first, last, limit))
 
-    async def newest_tokens(self, limit: int) -> tuple[UsedToken, ...]:
+    async def newest_used_keys(self, limit: int) -> tuple[UsedToken, ...]:
         """The last idempotency keys that were used, for a new copy of this store."""
         return await self._run(lambda: self._used_keys.newest(limit))
 
@@ -272,14 +272,14 @@ class SqliteStore:
         change_filter = {"kind = ?": kind, "key = ?": key, "instr(lower(key), lower(?))": contains}
         return await self._run(lambda: self._history.search(write_filter, change_filter, limit, changes))
 
-    async def written_with(self, token: IdempotencyKey) -> Write | None:
+    async def written_with(self, idempotency_key: IdempotencyKey) -> Write | None:
         """See Store.written_with."""
         requested_writes = self._requested_writes
-        if self._cached_unused_key == (requested_writes, token):
+        if self._cached_unused_key == (requested_writes, idempotency_key):
             return None
-        write = await self._run(lambda: self._write_with_key(token))
+        write = await self._run(lambda: self._write_with_key(idempotency_key))
         if write is None:
-            self._cached_unused_key = (requested_writes, token)
+            self._cached_unused_key = (requested_writes, idempotency_key)
         return write
 
     def _write_with_key(self, key: IdempotencyKey) -> Write | None:

@@ -179,7 +179,7 @@ class _Submission:
             prepared.after,
             by=self._principal.name,
             why=change.reason,
-            token=change.idempotency_key,
+            idempotency_key=change.idempotency_key,
             recheck=recheck,
         )
 
