@@ -43,7 +43,7 @@ def _affected(config: Config, changed: Iterable[Key] | None) -> Iterable[Documen
     if changed is None:
         return config.documents.values()
     affected = config.dependent_names(changed)
-    changed_zones = set(affected.get(Zone.kind, ()))  # a zone is no dependent of other documents
+    changed_zones = set(affected.get(Zone.kind, ()))  # a zone depends on no other object
     if changed_zones:
         for kind, key in (*_inside_zones(changed_zones, config), *affected_through_hosts(changed_zones, config)):
             affected.setdefault(kind, set()).add(key)
