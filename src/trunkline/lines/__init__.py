@@ -5,6 +5,7 @@ layer            one data source: its facts about all networks
 compose          combines layers to a line table, and converts facts to lines
 custom_lines     adds lines of operators to a table, by network or AS number
 table            address → class of clients and its lines; custom lines take precedence
+splice           inserts the networks of custom lines into the ranges of a table
 embedded         the layers, curated lists and table of the package
 known_resolvers  resolvers whose carrier is publicly known, for testing a table
 table_diff       differences between two tables

@@ -24,10 +24,10 @@ from operator import is_, ne
 
 from trunkline.errors import LayerRefused
 from trunkline.lines.catalogue import WITH_AREAS, WITH_PROVINCES, chain, country_line, province_code
-from trunkline.lines.custom_lines import CLASS_LIMIT
 from trunkline.lines.layer import LINE_FIELDS, NO_CARRIER, NO_FACTS, OVERSEAS, Facts, Layer, LayerRange
 from trunkline.lines.networks import IPAddress
 from trunkline.lines.ranges import ClientClasses, Labels, Ranges, ranges_of
+from trunkline.lines.splice import CLASS_LIMIT
 from trunkline.lines.table import LineTable
 
 SPECIAL = "special"

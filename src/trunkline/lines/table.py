@@ -7,10 +7,10 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 
 from trunkline.lines.catalogue import DEFAULT
-from trunkline.lines.custom_lines import CLASS_LIMIT, ClassNumbers, LineRange, line_ranges, splice
 from trunkline.lines.layer import Layer, Source
 from trunkline.lines.networks import PRIVATE, IPAddress, parse_address, parse_network, to_address
 from trunkline.lines.ranges import ClientClasses, Ranges
+from trunkline.lines.splice import CLASS_LIMIT, ClassNumbers, LineRange, line_ranges, splice
 from trunkline.lines.unmatched import Unmatched, unmatched_lines
 
 
