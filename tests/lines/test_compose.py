@@ -105,7 +105,7 @@ def test_one_layer_decides_each_field(layers: list[Layer]) -> None:
             holders = [match for match in matches if field in match.fields]
             assert len(holders) == bool(getattr(known, field))
             # Where a carrier's own block is, the country follows from the carrier.
-            values = [getattr(holder.found.facts, field) for holder in holders if holder.layer != SUPERNETS]
+            values = [getattr(holder.entry.facts, field) for holder in holders if holder.layer != SUPERNETS]
             assert values in ([], [getattr(known, field)])
 
 
@@ -170,7 +170,7 @@ def test_layers_are_explained_from_the_top() -> None:
     assert [(match.layer, match.fields) for match in matches] == [
         ("mine", ("carrier", "province")), (ASN, ()), (COUNTRY, ("country",)),
     ]  # fmt: skip
-    assert str(matches[0].found.last) == "11.255.255.255"
+    assert str(matches[0].entry.last) == "11.255.255.255"
     assert known == replace(Facts("unicom", "GD", "CN"), evidence="")
 
 

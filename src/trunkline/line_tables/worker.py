@@ -34,7 +34,7 @@ from trunkline.lines.compose import ASN, COUNTRY, SPECIAL, SUPERNETS, compose
 from trunkline.lines.custom_lines import apply_custom_lines
 from trunkline.lines.embedded import embedded, embedded_base, manifest, provinces
 from trunkline.lines.file_comparison import compare_layer
-from trunkline.lines.guards import LARGE, notices, violations
+from trunkline.lines.guards import LARGE_CARRIER_SHARE, notices, violations
 from trunkline.lines.known_resolvers import Result, check_resolvers, known_resolvers
 from trunkline.lines.layer import Layer, Source, build_layer, keep_fields
 from trunkline.lines.provinces import PROVINCE, rows_of_provinces
@@ -139,7 +139,7 @@ def _build_table(request: JobRequest, folder: Folder, imported: Sequence[Layer])
     current = _named_table("current", folder)
     diff = diff_tables(*(apply_custom_lines(one, request.custom_lines) for one in (current, table)))
     without_custom = diff_tables(current, table) if request.custom_lines else diff
-    large = LARGE if request.kind == "import" and request.name not in EMBEDDED_NAMES else 0.0
+    large = LARGE_CARRIER_SHARE if request.kind == "import" and request.name not in EMBEDDED_NAMES else 0.0
     found = violations(without_custom, _newly_wrong(current, table), large=large)
     remarks = notices(without_custom, large=large)
     result = JobResult(version=version, violations=found, notices=remarks, diff=_used(request, diff))

@@ -70,10 +70,10 @@ ALIASES = MappingProxyType({"cn_region_shannxi": "cn_region_shaanxi"})
 @cache
 def catalogue() -> Mapping[str, Line]:
     """Every system line by its code, wider lines before narrower ones; without aliases."""
-    lines = {
-        row["code"]: Line(row["code"], row["name"], row["zh"], row["parent"] or None, Category[row["category"].upper()])
-        for row in read_rows("lines.csv")
-    }
+    lines: dict[str, Line] = {}
+    for row in read_rows("lines.csv"):
+        category = Category[row["category"].upper()]
+        lines[row["code"]] = Line(row["code"], row["name"], row["zh"], row["parent"] or None, category)
     for stem in (*WITH_AREAS, *WITH_PROVINCES):
         root = lines["internal" if stem == "region" else stem]
         lines |= {line.code: line for line in _subdivide(root, stem)}
@@ -84,7 +84,7 @@ def catalogue() -> Mapping[str, Line]:
 
 
 def find_line(code: str) -> Line | None:
-    """The system line with this code or alias; None if there is none. It may be a custom line."""
+    """The system line with this code or alias; None for any other code, such as that of a custom line."""
     return catalogue().get(canonical(code))
 
 
@@ -110,9 +110,13 @@ def ancestors(code: str) -> tuple[str, ...]:
 
 
 def chain(*narrowest: str) -> tuple[str, ...]:
-    """These lines and their ancestors in order of precedence, with `default` at the end."""
-    widened = [line for code in narrowest for line in (canonical(code), *ancestors(code)) if line != DEFAULT]
-    return (*dict.fromkeys(widened), DEFAULT)
+    """The given lines and their ancestors in order of precedence, with `default` at the end."""
+    widened: list[str] = []
+    for code in narrowest:
+        widened.append(canonical(code))
+        widened.extend(ancestors(code))
+    distinct = [line for line in dict.fromkeys(widened) if line != DEFAULT]
+    return (*distinct, DEFAULT)
 
 
 def province_code(iso: str) -> str:
@@ -131,14 +135,17 @@ def country_line(iso: str) -> str:
 
 
 def read_rows(name: str, package: str = "trunkline.lines") -> Iterator[dict[str, str]]:
-    """The rows of a data file of a package, such as `provinces.csv` of this one."""
-    return DictReader(files(package).joinpath("data", name).read_text(encoding="utf-8").splitlines())
+    """The rows of a CSV file in the `data` folder of a package, such as `provinces.csv`."""
+    text = files(package).joinpath("data", name).read_text(encoding="utf-8")
+    return DictReader(text.splitlines())
 
 
 def _subdivide(root: Line, stem: str) -> Iterator[Line]:
+    """The lines of areas and provinces below a carrier, or below mainland China."""
     with_areas = stem in WITH_AREAS
-    for area, (name, zh) in AREAS.items() if with_areas else ():
-        yield _subline(root, f"cn_{stem}_{area}", root.code, name, zh)
+    if with_areas:
+        for area, (name, zh) in AREAS.items():
+            yield _subline(root, f"cn_{stem}_{area}", root.code, name, zh)
     for row in read_rows("provinces.csv"):
         parent = f"cn_{stem}_{row['area']}" if with_areas else root.code
         yield _subline(root, f"cn_{stem}_{row['code']}", parent, row["name"], row["zh"])

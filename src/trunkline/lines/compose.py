@@ -41,8 +41,10 @@ FactRanges = tuple[Sequence[int], "array[int]"]
 
 @dataclass(frozen=True, slots=True)
 class BaseTable:
-    """The combined lowest layers, to add others on top. `halves` has the ranges of IPv4 and IPv6, `facts` what they
-    refer to."""
+    """The lowest layers, already combined, so that others can be added on top.
+
+    `halves` has the ranges of IPv4 and IPv6, and `facts` the facts that these ranges refer to.
+    """
 
     layers: tuple[Layer, ...]
     halves: tuple[FactRanges, FactRanges]
@@ -52,9 +54,11 @@ class BaseTable:
     def of(cls, layers: Sequence[Layer], below: BaseTable | None = None) -> BaseTable:
         """Combines these layers, the lowest first, on top of `below`."""
         below = below or EMPTY
-        known = {facts: index for index, facts in enumerate(below.facts)}
-        v4, v6 = (_overlay_all(layers, half, below.halves[half], known) for half in (0, 1))
-        return cls((*below.layers, *layers), (v4, v6), tuple(known))
+        fact_indexes = {facts: index for index, facts in enumerate(below.facts)}
+        below_v4, below_v6 = below.halves
+        v4 = _overlay_all(layers, 0, below_v4, fact_indexes)
+        v6 = _overlay_all(layers, 1, below_v6, fact_indexes)
+        return cls((*below.layers, *layers), (v4, v6), tuple(fact_indexes))
 
     def is_below(self, layers: Sequence[Layer]) -> bool:
         """Whether these layers begin with the layers of this base."""
@@ -70,7 +74,7 @@ class LayerMatch:
     """The facts of one layer for an address, and the fields for which this layer decides."""
 
     layer: str
-    found: LayerRange
+    entry: LayerRange
     fields: tuple[str, ...]
 
 
@@ -91,67 +95,75 @@ def compose(layers: Sequence[Layer], version: str, base: BaseTable = EMPTY) -> L
     """
     below = base if base.is_below(layers) else EMPTY
     combined = BaseTable.of(layers[len(below.layers) :], below)
-    numbers: dict[Labels, int] = {}
-    classes_of = [numbers.setdefault(matching_lines(facts), len(numbers)) for facts in combined.facts]
-    if len(numbers) > CLASS_LIMIT:
+    class_by_lines: dict[Labels, int] = {}
+    class_of_facts: list[int] = []
+    for facts in combined.facts:
+        client_class = class_by_lines.setdefault(matching_lines(facts), len(class_by_lines))
+        class_of_facts.append(client_class)
+    if len(class_by_lines) > CLASS_LIMIT:
         too_many = f"more than {CLASS_LIMIT:,} combinations of lines"
         raise LayerRefused("the line table", too_many, "import fewer files")
-    v4, v6 = (
-        _joined(bits, starts, array("H", map(classes_of.__getitem__, classes)))
-        for bits, (starts, classes) in zip((32, 128), combined.halves, strict=True)
-    )
+    halves = []
+    for bits, (starts, fact_indexes) in zip((32, 128), combined.halves, strict=True):
+        classes = array("H", map(class_of_facts.__getitem__, fact_indexes))
+        halves.append(_joined(bits, starts, classes))
+    v4, v6 = halves
+    client_classes = ClientClasses(len(class_by_lines), v4, v6)
     sources = {layer.name: layer.source for layer in layers}
-    return LineTable(ClientClasses(len(numbers), v4, v6), tuple(numbers), version, sources, partial(tuple, layers))
+    return LineTable(client_classes, tuple(class_by_lines), version, sources, read_layers=partial(tuple, layers))
 
 
 def merge_layers(layers: Sequence[Layer]) -> Layer:
     """Combines these layers, the lowest first, into one layer without `evidence`."""
     combined = BaseTable.of(layers)
-    v4, v6 = (ranges_of(bits, *half) for bits, half in zip((32, 128), combined.halves, strict=True))
-    return Layer("", combined.facts, v4, v6)
+    v4, v6 = combined.halves
+    return Layer("", combined.facts, ranges_of(32, *v4), ranges_of(128, *v6))
 
 
 def explain_layers(layers: Sequence[Layer], address: IPAddress) -> tuple[tuple[LayerMatch, ...], Facts]:
     """The layers that have facts about an address, the highest first, and the combined facts."""
-    found = [(layer.name, layer.find(address)) for layer in layers]
-    known = NO_FACTS
+    entries = [(layer.name, layer.find(address)) for layer in layers]
+    combined = NO_FACTS
     decided_by = dict.fromkeys(LINE_FIELDS, "")
-    for name, statement in found:
-        before = known
-        known = combine_facts(name, statement.facts, known)
+    for name, entry in entries:
+        below = combined
+        combined = combine_facts(name, entry.facts, below)
         for field in LINE_FIELDS:
-            value = getattr(statement.facts, field)
-            now = getattr(known, field)
-            if now != getattr(before, field) or (value == now and name != SUPERNETS):
+            value = getattr(combined, field)
+            changes = value != getattr(below, field)
+            confirms = value == getattr(entry.facts, field) and name != SUPERNETS
+            if changes or confirms:
                 decided_by[field] = name
-    filled = [field for field in LINE_FIELDS if getattr(known, field)]
-    matches = (
-        LayerMatch(name, statement, tuple(field for field in filled if decided_by[field] == name))
-        for name, statement in reversed(found)
-        if statement.facts != NO_FACTS
-    )
-    return tuple(matches), known
+    filled = [field for field in LINE_FIELDS if getattr(combined, field)]
+    matches = []
+    for name, entry in reversed(entries):
+        if entry.facts != NO_FACTS:
+            decided = tuple(field for field in filled if decided_by[field] == name)
+            matches.append(LayerMatch(name, entry, decided))
+    return tuple(matches), combined
 
 
 def _add_supernet(supernet: Facts, below: Facts) -> Facts:
-    """Adds facts of a supernet. Registry data has AU where APNIC knows no country: there the supernet is right."""
+    """Adds the facts of a supernet. Registry data has AU where APNIC knows no country; the supernet corrects that."""
     if not supernet.carrier:
         return below
     carrier = supernet.carrier if below.carrier in ("", NO_CARRIER) else below.carrier
     country = "CN" if below.country in ("", "AU") else below.country
-    province = below.province or (supernet.province if carrier == supernet.carrier else "")
+    province = below.province
+    if not province and carrier == supernet.carrier:
+        province = supernet.province
     return Facts(carrier, province, country, below.cloud, below.search)
 
 
-def _overlay_all(layers: Sequence[Layer], half: int, below: FactRanges, known: dict[Facts, int]) -> FactRanges:
-    """Puts layers on top of `below`, for IPv4 (`half` 0) or IPv6 (1). Adds new combinations of facts to `known`."""
+def _overlay_all(layers: Sequence[Layer], half: int, below: FactRanges, fact_indexes: dict[Facts, int]) -> FactRanges:
+    """Puts layers on top of `below`, for IPv4 (`half` 0) or IPv6 (1). Adds new combinations to `fact_indexes`."""
     result = below
-    facts = [*known]
+    facts = [*fact_indexes]
     for layer in layers:
 
         def combined(above: int, below: int, layer: Layer = layer) -> int:
             combined_facts = combine_facts(layer.name, layer.facts[above], facts[below])
-            number = known.setdefault(combined_facts, len(known))
+            number = fact_indexes.setdefault(combined_facts, len(fact_indexes))
             if number == len(facts):
                 facts.append(combined_facts)
             return number
@@ -171,23 +183,25 @@ def _overlay(above: Ranges, below: FactRanges, combined: Callable[[int, int], in
     classes = array("I")
     results: dict[int, dict[int, int]] = {}
     above_starts = above.numbers()
-    at = 0
-    end = len(below_classes)
+    begin = 0  # the lower range in which the current upper range begins
+    below_count = len(below_classes)
     for index, first in enumerate(above_starts):
         after = above_starts[index + 1] if index + 1 < len(above_starts) else 1 << above.bits
-        until = bisect_left(below_starts, after, at, end)
-        top = above.classes[index]
-        part = below_classes[at:until]
-        if top:
-            known = results.setdefault(top, {})
-            for number in part if len(part) < 4 else set(part):
-                if number not in known:
-                    known[number] = combined(top, number)
-            part = array("I", map(known.__getitem__, part))
+        end = bisect_left(below_starts, after, begin, below_count)
+        above_class = above.classes[index]
+        part = below_classes[begin:end]
+        if above_class:
+            renumbered = results.setdefault(above_class, {})
+            distinct = part if len(part) < 4 else set(part)  # a set only pays for longer parts
+            for below_class in distinct:
+                if below_class not in renumbered:
+                    renumbered[below_class] = combined(above_class, below_class)
+            part = array("I", map(renumbered.__getitem__, part))
         starts.append(first)
-        starts += below_starts[at + 1 : until]
+        starts += below_starts[begin + 1 : end]
         classes += part
-        at = until if until < end and below_starts[until] == after else until - 1
+        both_end_here = end < below_count and below_starts[end] == after
+        begin = end if both_end_here else end - 1
     return starts, classes
 
 
@@ -203,8 +217,10 @@ def _without_asns(layer: Layer, half: int) -> Ranges:
 
 def _joined(bits: int, starts: Sequence[int], classes: array[int]) -> Ranges:
     """The ranges, with equal neighbours joined."""
-    begins = [True, *map(ne, classes[1:], classes)]
-    return ranges_of(bits, compress(starts, begins), array(classes.typecode, compress(classes, begins)))
+    differs_from_previous = [True, *map(ne, classes[1:], classes)]
+    joined_starts = compress(starts, differs_from_previous)
+    joined_classes = array(classes.typecode, compress(classes, differs_from_previous))
+    return ranges_of(bits, joined_starts, joined_classes)
 
 
 def matching_lines(facts: Facts) -> Labels:
@@ -224,8 +240,9 @@ def matching_lines(facts: Facts) -> Labels:
 def _carrier_line(line: str, province: str) -> str:
     if line in ("", NO_CARRIER, OVERSEAS):
         return ""
-    divided = province and line in (*WITH_AREAS, *WITH_PROVINCES)
-    return f"cn_{line}_{province}" if divided else line
+    if province and line in (*WITH_AREAS, *WITH_PROVINCES):
+        return f"cn_{line}_{province}"
+    return line
 
 
 def _region_line(facts: Facts, province: str) -> str:

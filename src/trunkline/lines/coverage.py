@@ -29,7 +29,7 @@ class AddressCount:
 
 @dataclass(frozen=True, slots=True)
 class Coverage:
-    """The coverage of each line, and the number of public addresses: all, and unknown ones, which match only `default`.
+    """The coverage of each line, the number of public addresses, and how many of these match only `default`.
 
     `v4` and `unknown_v4` count addresses, `v6` and `unknown_v6` count /48 networks. Public addresses are those that are
     not special-purpose; for IPv6 only 2000::/3, most of which is not assigned yet.
@@ -53,8 +53,13 @@ def coverage(table: LineTable) -> Coverage:
         line: AddressCount(v4.sizes[line], networks_of_48_bits(v6.sizes[line]), v4.prefixes[line], v6.prefixes[line])
         for line in sorted((v4.sizes | v6.sizes).keys() - {DEFAULT})
     }
-    amounts = v4.public, networks_of_48_bits(v6.public), v4.unknown, networks_of_48_bits(v6.unknown)
-    return Coverage(lines, *amounts)
+    return Coverage(
+        lines,
+        v4=v4.public,
+        v6=networks_of_48_bits(v6.public),
+        unknown_v4=v4.unknown,
+        unknown_v6=networks_of_48_bits(v6.unknown),
+    )
 
 
 class _Half:
@@ -66,10 +71,10 @@ class _Half:
         first = 0
         for after, client_class in zip(ranges.ends(), ranges.classes, strict=True):
             sizes[client_class] += after - first
-            prefixes[client_class] += _prefixes(first, after)
+            prefixes[client_class] += _count_prefixes(first, after)
             first = after
-        self.sizes = Counter[str]()
-        self.prefixes = Counter[str]()
+        self.sizes: Counter[str] = Counter()
+        self.prefixes: Counter[str] = Counter()
         for lines, size, count in zip(classes, sizes, prefixes, strict=True):
             if size:
                 self.sizes.update(dict.fromkeys(lines, size))
@@ -77,11 +82,11 @@ class _Half:
         unknown = {number for number, lines in enumerate(classes) if lines == (DEFAULT,)}
         not_public = _not_public(ranges.bits)
         self.public = (1 << ranges.bits) - sum(last + 1 - first for first, last in not_public)
-        unknown_not_public = sum(_within(ranges, first, last, unknown) for first, last in not_public)
+        unknown_not_public = sum(_count_addresses(ranges, first, last, unknown) for first, last in not_public)
         self.unknown = sum(sizes[number] for number in unknown) - unknown_not_public
 
 
-def _prefixes(first: int, after: int) -> int:
+def _count_prefixes(first: int, after: int) -> int:
     """The number of CIDR prefixes that cover exactly the addresses from `first` to `after` - 1.
 
     `middle` is the multiple of the largest power of two between them. On both sides of it each set bit of the length is
@@ -97,14 +102,15 @@ def _not_public(bits: int) -> tuple[tuple[int, int], ...]:
     """First and last addresses of the ranges that are not public; disjoint."""
     networks = SPECIAL_V4 if bits == 32 else (*SPECIAL_V6, *NOT_GLOBAL_V6)
     intervals = flatten((first, last, "") for _, first, last in map(parse_network, networks))
-    return tuple((one.first, one.last) for one in intervals)
+    return tuple((interval.first, interval.last) for interval in intervals)
 
 
-def _within(ranges: Ranges, first: int, last: int, classes: Container[int]) -> int:
+def _count_addresses(ranges: Ranges, first: int, last: int, classes: Container[int]) -> int:
     """The number of addresses from `first` to `last` that have one of these classes."""
-    positions = range(ranges.position(first), ranges.position(last) + 1)
-    return sum(
-        min(ranges.last(position), last) + 1 - max(ranges.first(position), first)
-        for position in positions
-        if ranges.classes[position] in classes
-    )
+    count = 0
+    for position in range(ranges.position(first), ranges.position(last) + 1):
+        if ranges.classes[position] in classes:
+            overlap_first = max(ranges.first(position), first)
+            overlap_last = min(ranges.last(position), last)
+            count += overlap_last + 1 - overlap_first
+    return count

@@ -7,9 +7,10 @@ from itertools import compress
 from typing import TYPE_CHECKING
 
 from trunkline.lines.layer import Layer
+from trunkline.lines.splice import LineRange
 from trunkline.lines.table import LineTable
 
-if TYPE_CHECKING:  # a node needs the other functions before its first answer
+if TYPE_CHECKING:  # a node needs this module before its first answer
     from trunkline.documents.line import CustomLine
 
 AddressRange = tuple[int, int, int]
@@ -23,9 +24,13 @@ def apply_custom_lines(table: LineTable, lines: Iterable[CustomLine]) -> LineTab
     like `LineTable.with_custom_lines`.
     """
     lines = list(lines)
-    if asns := {asn for line in lines for asn in line.asns}:  # only then are the layers read
-        known = networks_of(table.layers, asns)
-        ranges = [(*network, line.name) for line in lines for asn in line.asns for network in known.get(asn, ())]
+    asns = {asn for line in lines for asn in line.asns}
+    if asns:  # only then are the layers read
+        networks = networks_of(table.layers, asns)
+        ranges: list[LineRange] = []
+        for line in lines:
+            for asn in line.asns:
+                ranges.extend((*network, line.name) for network in networks.get(asn, ()))
         table = table.with_line_ranges(ranges)
     return table.with_custom_lines({line.name: line.networks for line in lines})
 
@@ -35,17 +40,18 @@ def networks_of(layers: Sequence[Layer], asns: Collection[int]) -> Mapping[int, 
 
     Layers are in ascending order. Systems without known networks are missing in the result.
     """
-    found: dict[int, list[AddressRange]] = {}
+    networks: dict[int, list[AddressRange]] = {}
     layer = top_layer_with_asns(layers) if asns else None
     if layer is None:
-        return found
+        return networks
     wanted = {str(asn): asn for asn in asns}
-    classes = {index: wanted[facts.asn] for index, facts in enumerate(layer.facts) if facts.asn in wanted}
+    asn_by_class = {index: wanted[facts.asn] for index, facts in enumerate(layer.facts) if facts.asn in wanted}
     for half in layer.halves:
-        for position in compress(range(len(half)), map(classes.__contains__, half.classes)):
-            asn = classes[half.classes[position]]
-            found.setdefault(asn, []).append((half.bits, half.first(position), half.last(position)))
-    return found
+        is_wanted = map(asn_by_class.__contains__, half.classes)
+        for position in compress(range(len(half)), is_wanted):
+            asn = asn_by_class[half.classes[position]]
+            networks.setdefault(asn, []).append((half.bits, half.first(position), half.last(position)))
+    return networks
 
 
 def unknown_asns(layers: Sequence[Layer], line: CustomLine) -> list[int]:
@@ -56,4 +62,7 @@ def unknown_asns(layers: Sequence[Layer], line: CustomLine) -> list[int]:
 
 def top_layer_with_asns(layers: Sequence[Layer]) -> Layer | None:
     """The highest layer that has AS numbers; layers are in ascending order."""
-    return next((one for one in reversed(layers) if any(facts.asn for facts in one.facts)), None)
+    for layer in reversed(layers):
+        if any(facts.asn for facts in layer.facts):
+            return layer
+    return None

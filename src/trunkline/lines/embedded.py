@@ -1,5 +1,7 @@
-"""The line table of the package and its sources, which `scripts/build_line_table.py` creates, and the curated lists:
-owners of autonomous systems, and address blocks of carriers."""
+"""The embedded line table and its layers, which `scripts/build_line_table.py` creates.
+
+The curated lists are read here too: owners of autonomous systems, and address blocks of carriers.
+"""
 
 from __future__ import annotations
 
@@ -25,14 +27,15 @@ def embedded() -> LineTable:
 
 
 def read_embedded() -> LineTable:
-    """The same without a cache. A node must free its 8 MB when it uses another table."""
+    """Reads the embedded table without caching it: a node must free its 8 MB when it uses another table."""
     table = separate_private(unpack_table(_read("table.zlib")))
     return replace(table, sources=embedded_sources(), read_layers=embedded_layers)
 
 
 def embedded_sources() -> Mapping[str, Source]:
-    """The sources of its layers, without reading the table."""
-    return dict(zip((ASN, COUNTRY), map(source_from_json, manifest()["sources"]), strict=True))
+    """The sources of the embedded layers, without reading the table."""
+    asn, country = manifest()["sources"]
+    return {ASN: source_from_json(asn), COUNTRY: source_from_json(country)}
 
 
 @cache
@@ -43,20 +46,22 @@ def provinces() -> Layer:
 
 
 def with_provinces() -> LineTable:
-    """The embedded table with that layer."""
+    """The embedded table with the layer of provinces."""
     return unpack_table(_read("with_provinces.zlib"))
 
 
 @cache
 def embedded_base() -> BaseTable:
-    """The combined layers below imported ones, which is all except special-purpose networks."""
+    """The combined layers below imported ones: all embedded layers except special-purpose networks."""
     return BaseTable.of(embedded_layers()[:-1])
 
 
 @cache
 def embedded_layers() -> tuple[Layer, ...]:
     """The embedded layers, the lowest first: country, asn, supernets, special."""
-    return unpack_layer(_read(f"{COUNTRY}.xz")), unpack_layer(_read(f"{ASN}.xz")), supernets(), special()
+    country = unpack_layer(_read(f"{COUNTRY}.xz"))
+    asn = unpack_layer(_read(f"{ASN}.xz"))
+    return country, asn, supernets(), special()
 
 
 @cache
@@ -84,8 +89,11 @@ def listed_networks() -> dict[str, Facts]:
 def supernets() -> Layer:
     """Address blocks that belong to a carrier, whoever announces them. Blocks around known resolvers have the province
     that these resolvers serve."""
-    found = (Facts(row["line"], row["province"], evidence=row["network"]) for row in read_rows("supernets.csv"))
-    return build_layer(SUPERNETS, ((*parse_network(facts.evidence), facts) for facts in found))
+    rows = []
+    for row in read_rows("supernets.csv"):
+        facts = Facts(row["line"], row["province"], evidence=row["network"])
+        rows.append((*parse_network(row["network"]), facts))
+    return build_layer(SUPERNETS, rows)
 
 
 @cache

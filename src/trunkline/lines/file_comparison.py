@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from ipaddress import summarize_address_range
+from typing import NamedTuple
 
 from trunkline.lines.compose import merge_layers
 from trunkline.lines.embedded import special
@@ -18,12 +19,24 @@ FIELDS = ("carrier", "country", "province")
 MAX_DIFFERENCES = 20
 """Differences that are listed for each field and address family."""
 
-Pair = tuple[str, str, str]
-"""(field, our value, their value)"""
+
+class _Pair(NamedTuple):
+    """The value of a field in the known facts, and in the file."""
+
+    field: str
+    ours: str
+    theirs: str
+
+
+class _Span(NamedTuple):
+    """A range of addresses. Larger ranges compare as greater."""
+
+    size: int
+    last: int
 
 
 def compare_layer(ours: Sequence[Layer], theirs: Layer) -> FileComparison:
-    """Compares a layer with the combination of ours (the lowest first), where it has values for public addresses.
+    """Compares a layer with our layers (the lowest first), wherever it has values for public addresses.
 
     Carriers are only compared where one side has a carrier of the mainland. Most of the world has none, and would hide
     the differences. A source that assigns Hong Kong, Macao and Taiwan to CN differs here, because they have lines of
@@ -33,67 +46,88 @@ def compare_layer(ours: Sequence[Layer], theirs: Layer) -> FileComparison:
     claimed = merge_layers((theirs, special()))
     fields: list[FieldAgreement] = []
     differences: list[Difference] = []
-    for family, one, other in ((4, known.v4, claimed.v4), (6, known.v6, claimed.v6)):
-        sizes, largest = _compared(one, other, known.facts, claimed.facts)
-        fields += [_field(field, family, sizes) for field in FIELDS]
+    for family, our_ranges, their_ranges in ((4, known.v4, claimed.v4), (6, known.v6, claimed.v6)):
+        sizes, largest = _count_pairs(our_ranges, their_ranges, known.facts, claimed.facts)
+        fields += [_agreement(field, family, sizes) for field in FIELDS]
         differences += _differences(family, sizes, largest)
     return FileComparison(tuple(fields), tuple(differences))
 
 
-def _compared(
+def _count_pairs(
     ours: Ranges, theirs: Ranges, our_facts: Sequence[Facts], their_facts: Sequence[Facts]
-) -> tuple[Mapping[Pair, int], Mapping[Pair, tuple[int, int]]]:
-    """The addresses of each pair of values, and the largest range among them: (number, last address)."""
+) -> tuple[Mapping[_Pair, int], Mapping[_Pair, _Span]]:
+    """For each pair of values: the number of its addresses, and its largest range."""
     totals: defaultdict[tuple[int, int], int] = defaultdict(int)
-    largest_ranges: dict[tuple[int, int], tuple[int, int]] = {}
+    largest_by_classes: dict[tuple[int, int], _Span] = {}
     for first, size, our_class, their_class in pairwise_ranges(ours, theirs):
         if their_class:
-            both = our_class, their_class
-            totals[both] += size
-            if both not in largest_ranges or size > largest_ranges[both][0]:
-                largest_ranges[both] = size, first + size - 1
-    sizes = Counter[Pair]()
-    largest: dict[Pair, tuple[int, int]] = {}
+            classes = our_class, their_class
+            totals[classes] += size
+            if classes not in largest_by_classes or size > largest_by_classes[classes].size:
+                largest_by_classes[classes] = _Span(size, first + size - 1)
+    sizes: Counter[_Pair] = Counter()
+    largest: dict[_Pair, _Span] = {}
     for (our_class, their_class), size in totals.items():
+        span = largest_by_classes[our_class, their_class]
         for pair in _pairs(our_facts[our_class], their_facts[their_class]):
             sizes[pair] += size
-            largest[pair] = max(largest.get(pair, (0, 0)), largest_ranges[our_class, their_class])
+            largest[pair] = max(largest.get(pair, span), span)
     return sizes, largest
 
 
-def _pairs(ours: Facts, theirs: Facts) -> Iterator[Pair]:
+def _pairs(ours: Facts, theirs: Facts) -> Iterator[_Pair]:
     """The pairs of values to count for an address."""
-    ours_is, theirs_is = (one.carrier not in ("", OVERSEAS, NO_CARRIER) for one in (ours, theirs))
-    if theirs_is or (ours_is and theirs.carrier):
-        yield "carrier", ours.carrier, theirs.carrier
-    for field in ("country", "province"):
-        if value := getattr(theirs, field):
-            yield field, getattr(ours, field), value
+    if theirs.carrier and (_has_mainland_carrier(ours) or _has_mainland_carrier(theirs)):
+        yield _Pair("carrier", ours.carrier, theirs.carrier)
+    if theirs.country:
+        yield _Pair("country", ours.country, theirs.country)
+    if theirs.province:
+        yield _Pair("province", ours.province, theirs.province)
 
 
-def _field(field: str, family: int, sizes: Mapping[Pair, int]) -> FieldAgreement:
-    counts = {"alike": 0, "otherwise": 0, "silent": 0}
-    for (of, ours, theirs), size in sizes.items():
-        if of == field:
-            counts["alike" if ours == theirs else "otherwise" if ours else "silent"] += size
-    return FieldAgreement(field, family, **{how: _amount(family, size) for how, size in counts.items()})
+def _has_mainland_carrier(facts: Facts) -> bool:
+    return facts.carrier not in ("", OVERSEAS, NO_CARRIER)
 
 
-def _differences(
-    family: int, sizes: Mapping[Pair, int], largest: Mapping[Pair, tuple[int, int]]
-) -> Iterator[Difference]:
-    shown: Counter[str] = Counter()
-    for (field, ours, theirs), size in sorted(sizes.items(), key=lambda one: (-one[1], one[0])):
-        if ours and ours != theirs and shown[field] < MAX_DIFFERENCES:
-            shown[field] += 1
-            network = _network(32 if family == 4 else 128, *largest[field, ours, theirs])
-            yield Difference(field, family, ours, theirs, _amount(family, size), network)
+def _agreement(field: str, family: int, sizes: Mapping[_Pair, int]) -> FieldAgreement:
+    equal = different = unknown = 0
+    for pair, size in sizes.items():
+        if pair.field != field:
+            continue
+        if pair.ours == pair.theirs:
+            equal += size
+        elif pair.ours:
+            different += size
+        else:
+            unknown += size
+    return FieldAgreement(
+        field,
+        family,
+        alike=_amount(family, equal),
+        otherwise=_amount(family, different),
+        silent=_amount(family, unknown),
+    )
 
 
-def _network(bits: int, size: int, last: int) -> str:
-    networks = summarize_address_range(to_address(bits, last + 1 - size), to_address(bits, last))
+def _differences(family: int, sizes: Mapping[_Pair, int], largest: Mapping[_Pair, _Span]) -> Iterator[Difference]:
+    """The largest differences of each field, each with an example network."""
+    bits = 32 if family == 4 else 128
+    listed: Counter[str] = Counter()
+    for pair in sorted(sizes, key=lambda pair: (-sizes[pair], pair)):
+        differs = pair.ours not in ("", pair.theirs)
+        if differs and listed[pair.field] < MAX_DIFFERENCES:
+            listed[pair.field] += 1
+            network = _widest_network(bits, largest[pair])
+            yield Difference(pair.field, family, pair.ours, pair.theirs, _amount(family, sizes[pair]), network)
+
+
+def _widest_network(bits: int, span: _Span) -> str:
+    first = to_address(bits, span.last + 1 - span.size)
+    last = to_address(bits, span.last)
+    networks = summarize_address_range(first, last)
     return str(min(networks, key=lambda network: network.prefixlen))
 
 
 def _amount(family: int, addresses: int) -> int:
+    """A number of addresses in the unit of reports: addresses for IPv4, /48 networks for IPv6."""
     return addresses if family == 4 else networks_of_48_bits(addresses)

@@ -9,21 +9,21 @@ from functools import cache
 from trunkline.lines.catalogue import DEFAULT, Category, catalogue
 from trunkline.lines.known_resolvers import Result
 from trunkline.lines.ranges import Labels
-from trunkline.lines.table_diff import LineTableDiff
+from trunkline.lines.table_diff import LineChange, LineTableDiff
 
-MIN_KEPT = 0.8
+MIN_KEPT_SHARE = 0.8
 """The share of its addresses that each carrier must keep, and so must mainland China and the rest of the world."""
 
-MAX_CHANGED = 0.05
+MAX_CHANGED_SHARE = 0.05
 """The share of all carriers' addresses that may change to another carrier or to none."""
 
-LARGE = 0.01
+LARGE_CARRIER_SHARE = 0.01
 """A carrier is large if it has at least this share of all carriers' addresses."""
 
 WORLD = frozenset({"internal", "oversea"})
 """The lines of mainland China and of the rest of the world. A broken country list affects these, but no carrier."""
 
-MAX_RESOLVERS = 5
+MAX_NAMED_RESOLVERS = 5
 """Known resolvers that are listed by name."""
 
 OVERRIDE = "--force overrides this check"
@@ -37,15 +37,15 @@ def violations(diff: LineTableDiff, results: Sequence[Result], *, large: float =
     separately. Addresses that have no carrier now may change to any. Carriers with less than the share `large` of all
     carriers' addresses are not checked; `notices` reports their losses.
     """
-    few = f"and at least {100 * MIN_KEPT:.0f} % are required"
-    lost = (f"{sentence}, {few}; {OVERRIDE}" for share, sentence in _lost(diff) if share >= large)
-    return (*lost, *_changed_carrier(diff), *_wrong(results))
+    requirement = f"at least {100 * MIN_KEPT_SHARE:.0f} % are required"
+    losses = [f"{loss}, and {requirement}; {OVERRIDE}" for share, loss in _losses(diff) if share >= large]
+    return (*losses, *_carrier_changes(diff), *_wrong_resolvers(results))
 
 
 def notices(diff: LineTableDiff, *, large: float) -> tuple[str, ...]:
     """Losses of smaller carriers, which do not prevent the use of the table."""
-    lost = (sentence for share, sentence in _lost(diff) if share < large)
-    return tuple(f"{sentence}, which is accepted, because the carrier is small" for sentence in lost)
+    losses = [loss for share, loss in _losses(diff) if share < large]
+    return tuple(f"{loss}, which is accepted, because the carrier is small" for loss in losses)
 
 
 @cache
@@ -55,45 +55,57 @@ def carriers() -> frozenset[str]:
     return frozenset(line.code for line in lines if line.category is Category.ISP and line.parent == DEFAULT)
 
 
-def _lost(diff: LineTableDiff) -> Iterator[tuple[float, str]]:
-    """Each carrier that would lose too many addresses, and its share of all carriers' addresses; for the lines in
-    WORLD, which are always checked, that share is 1."""
+def _losses(diff: LineTableDiff) -> Iterator[tuple[float, str]]:
+    """For each line that would lose too many addresses: its share of all carriers' addresses, and a description.
+
+    The lines in WORLD are always checked, so their share is 1.
+    """
     by_line = diff.by_line()
-    had = _had(diff)
-    for line in sorted((carriers() | WORLD) & by_line.keys()):
-        now = diff.had.get(line, (0, 0))
-        moved = by_line[line]
-        for all_, own, lost, unit in zip(had, now, (moved.lost_v4, moved.lost_v6), _UNITS, strict=True):
-            if own and (own - lost) < MIN_KEPT * own:
-                share = f"{_percent(own - lost, own)} of its {own:,} {unit}"
-                yield 1.0 if line in WORLD else own / all_, f"{line} would keep {share}"
+    carrier_totals = _carrier_totals(diff)
+    guarded = carriers() | WORLD
+    for line in sorted(guarded & by_line.keys()):
+        old_sizes = diff.old_sizes.get(line, (0, 0))
+        losses = (by_line[line].lost_v4, by_line[line].lost_v6)
+        for total, size, lost, unit in zip(carrier_totals, old_sizes, losses, _UNITS, strict=True):
+            remaining = size - lost
+            if size and remaining < MIN_KEPT_SHARE * size:
+                share = 1.0 if line in WORLD else size / total
+                yield share, f"{line} would keep {_percent(remaining, size)} of its {size:,} {unit}"
 
 
-def _changed_carrier(diff: LineTableDiff) -> Iterator[str]:
-    changed = [move for move in diff.changes if _carrier(move.before) not in ("", _carrier(move.after))]
-    amounts = (sum(one.v4 for one in changed), sum(one.v6 for one in changed))
-    for all_, amount, unit in zip(_had(diff), amounts, _UNITS, strict=True):
-        if amount > MAX_CHANGED * all_:
-            largest = max(changed, key=lambda one: one.v4 if unit == _UNITS[0] else one.v6)
-            moved = f"{_carrier(largest.before)} → {_carrier(largest.after) or 'none'}"
-            share = f"{_percent(amount, all_)} of the {all_:,} {unit} that have a carrier (such as {moved})"
-            limit = f"more than {100 * MAX_CHANGED:.0f} % are not allowed"
+def _carrier_changes(diff: LineTableDiff) -> Iterator[str]:
+    """A violation for each address family in which too many addresses would leave their carrier."""
+    changes = [change for change in diff.changes if _leaves_carrier(change)]
+    v4_sizes = [change.v4 for change in changes]
+    v6_sizes = [change.v6 for change in changes]
+    for total, sizes, unit in zip(_carrier_totals(diff), (v4_sizes, v6_sizes), _UNITS, strict=True):
+        changed = sum(sizes)
+        if changed > MAX_CHANGED_SHARE * total:
+            largest = changes[sizes.index(max(sizes))]
+            example = f"{_carrier(largest.before)} → {_carrier(largest.after) or 'none'}"
+            share = f"{_percent(changed, total)} of the {total:,} {unit} that have a carrier (such as {example})"
+            limit = f"more than {100 * MAX_CHANGED_SHARE:.0f} % are not allowed"
             yield f"{share} would change to another carrier or to none, and {limit}; {OVERRIDE}"
 
 
-def _had(diff: LineTableDiff) -> tuple[int, int]:
-    """Addresses of all carriers: IPv4 addresses, IPv6 /48 networks."""
-    had = [diff.had.get(line, (0, 0)) for line in carriers()]
-    return sum(v4 for v4, _ in had), sum(v6 for _, v6 in had)
+def _leaves_carrier(change: LineChange) -> bool:
+    old_carrier = _carrier(change.before)
+    return bool(old_carrier) and old_carrier != _carrier(change.after)
 
 
-def _wrong(results: Sequence[Result]) -> Iterator[str]:
-    wrong = [one for one in results if not one.right]
-    for one in wrong[:MAX_RESOLVERS]:
-        name = f" ({one.resolver.name})" if one.resolver.name else ""
-        yield f"the known resolver {one.resolver.address}{name} {one.reason}; {OVERRIDE}"
-    if len(wrong) > MAX_RESOLVERS:
-        yield f"{len(wrong) - MAX_RESOLVERS} more known resolvers would be on the wrong line; {OVERRIDE}"
+def _carrier_totals(diff: LineTableDiff) -> tuple[int, int]:
+    """The size of all carriers in the old table: IPv4 addresses, IPv6 /48 networks."""
+    sizes = [diff.old_sizes.get(line, (0, 0)) for line in carriers()]
+    return sum(v4 for v4, _ in sizes), sum(v6 for _, v6 in sizes)
+
+
+def _wrong_resolvers(results: Sequence[Result]) -> Iterator[str]:
+    wrong = [result for result in results if not result.right]
+    for result in wrong[:MAX_NAMED_RESOLVERS]:
+        name = f" ({result.resolver.name})" if result.resolver.name else ""
+        yield f"the known resolver {result.resolver.address}{name} {result.reason}; {OVERRIDE}"
+    if len(wrong) > MAX_NAMED_RESOLVERS:
+        yield f"{len(wrong) - MAX_NAMED_RESOLVERS} more known resolvers would be on the wrong line; {OVERRIDE}"
 
 
 def _carrier(lines: Labels) -> str:

@@ -39,27 +39,27 @@ class Result:
 def known_resolvers() -> tuple[KnownResolver, ...]:
     """The resolvers in the package, mostly of carriers in mainland China."""
     name = "known_resolvers.csv"
-    return read_resolvers(files(__package__).joinpath("data", name).read_text(encoding="utf-8"), name)
+    text = files(__package__).joinpath("data", name).read_text(encoding="utf-8")
+    return read_resolvers(text, name)
 
 
-def read_resolvers(text: str, location: str) -> tuple[KnownResolver, ...]:
+def read_resolvers(text: str, file_name: str) -> tuple[KnownResolver, ...]:
     """Reads resolvers from a CSV file with the columns `address`, `line` and optionally `name`.
 
-    `location` is the name of the file in error messages. Raises DocumentError with all invalid rows, and for a file
+    `file_name` is used in error messages. Raises DocumentError with all invalid rows, and for a file
     without rows.
     """
-    found = []
+    resolvers = []
     problems = []
-    for number, row in _rows(text, location):
-        resolver = KnownResolver(*((row.get(field) or "").strip() for field in ("address", "line", "name")))
+    for number, row in _rows(text, file_name):
+        address, line, name = ((row.get(column) or "").strip() for column in ("address", "line", "name"))
         try:
-            address = str(parse_address(resolver.address))
-            found.append(KnownResolver(address, canonical(resolver.line), resolver.name))
+            resolvers.append(KnownResolver(str(parse_address(address)), canonical(line), name))
         except ValueError as error:
-            problems.append(Problem(f"{location}:{number}", "address", reason_of(error)))
+            problems.append(Problem(f"{file_name}:{number}", "address", reason_of(error)))
     if problems:
         raise DocumentError(problems)
-    return tuple(found)
+    return tuple(resolvers)
 
 
 def check_resolvers(table: LineTable, resolvers: Sequence[KnownResolver]) -> tuple[Result, ...]:
@@ -67,31 +67,42 @@ def check_resolvers(table: LineTable, resolvers: Sequence[KnownResolver]) -> tup
     return tuple(_result(resolver, table.find(resolver.address).lines) for resolver in resolvers)
 
 
-def _rows(text: str, location: str) -> list[tuple[int, dict[str, str | None]]]:
+def _rows(text: str, file_name: str) -> list[tuple[int, dict[str, str | None]]]:
     """Each row with its line number."""
     lines = text.removeprefix("\ufeff").splitlines()
     header = lines[0] if lines else ""
-    separator = next((one for one in ",;\t" if one in header), ",")  # spreadsheets use the separator of their locale
+    # Spreadsheets use the separator of their locale.
+    separator = next((character for character in ",;\t" if character in header), ",")
     rows = DictReader(lines, delimiter=separator)
     try:
-        named = {"address", "line"} <= {*(rows.fieldnames or ())}
+        has_columns = {"address", "line"}.issubset(rows.fieldnames or ())
         numbered = [(rows.line_num, row) for row in rows]
     except CsvError as error:
         reason = Reason("not_csv", error=str(error))
-        raise DocumentError([Problem(f"{location}:{rows.line_num + 1}", "", reason)]) from None
-    if not named:
-        raise DocumentError([Problem(f"{location}:1", "", Reason("columns_missing"))])
+        raise DocumentError([Problem(f"{file_name}:{rows.line_num + 1}", "", reason)]) from None
+    if not has_columns:
+        raise DocumentError([Problem(f"{file_name}:1", "", Reason("columns_missing"))])
     if not numbered:
-        raise DocumentError([Problem(location, "", Reason("no_resolvers"))])
+        raise DocumentError([Problem(file_name, "", Reason("no_resolvers"))])
     return numbered
 
 
+def _carrier_line(lines: Sequence[str]) -> str:
+    """The narrowest carrier line among these lines; empty if there is none."""
+    for code in lines:
+        line = find_line(code)
+        if line and line.category is Category.ISP:
+            return code
+    return ""
+
+
 def _result(resolver: KnownResolver, lines: tuple[str, ...]) -> Result:
-    carrier = next((code for code in lines if (line := find_line(code)) and line.category is Category.ISP), "")
-    if resolver.line in lines:
-        return Result(resolver, lines, True, Reason("on_line", line=resolver.line))
+    expected = resolver.line
+    carrier = _carrier_line(lines)
+    if expected in lines:
+        return Result(resolver, lines, right=True, reason=Reason("on_line", line=expected))
     if not carrier:
-        return Result(resolver, lines, not resolver.line, Reason("on_no_carrier", line=resolver.line or None))
-    if not resolver.line:
-        return Result(resolver, lines, False, Reason("on_line", line=carrier))
-    return Result(resolver, lines, False, Reason("on_other_line", carrier=carrier, line=resolver.line))
+        return Result(resolver, lines, right=not expected, reason=Reason("on_no_carrier", line=expected or None))
+    if not expected:
+        return Result(resolver, lines, right=False, reason=Reason("on_line", line=carrier))
+    return Result(resolver, lines, right=False, reason=Reason("on_other_line", carrier=carrier, line=expected))

@@ -10,7 +10,7 @@ from typing import Any
 
 from trunkline.errors import LayerRefused
 from trunkline.lines.networks import IPAddress, to_address
-from trunkline.lines.ranges import LOW, Ranges
+from trunkline.lines.ranges import LOW_64_BITS, Ranges
 
 NO_CARRIER = "-"
 """The carrier of a known network that belongs to no carrier."""
@@ -93,7 +93,8 @@ class Layer:
         """The facts for an address; NO_FACTS if there are none."""
         half = self.v4 if address.version == 4 else self.v6
         position = half.position(int(address))
-        first, last = (to_address(half.bits, number) for number in (half.first(position), half.last(position)))
+        first = to_address(half.bits, half.first(position))
+        last = to_address(half.bits, half.last(position))
         return LayerRange(self.facts[half.classes[position]], first, last)
 
 
@@ -105,7 +106,7 @@ def build_layer(name: str, rows: Iterable[Row], source: Source | None = None) ->
     facts.
     """
     numbers: dict[Facts, int] = {NO_FACTS: 0}
-    gathered = {32: _Rows(32), 128: _Rows(128)}
+    rows_by_bits = {32: _Rows(32), 128: _Rows(128)}
     for bits, first, last, facts in rows:
         number = numbers.get(facts)
         if number is None:
@@ -113,33 +114,50 @@ def build_layer(name: str, rows: Iterable[Row], source: Source | None = None) ->
             if number == MAX_DISTINCT_FACTS:
                 too_many = f"more than {MAX_DISTINCT_FACTS:,} different facts"
                 raise LayerRefused(f"layer {name}", too_many, "import less of it")
-        gathered[bits].add(first, last, number)
-    v4, v6 = (one.ranges() for one in gathered.values())
+        rows_by_bits[bits].add(first, last, number)
+    v4 = rows_by_bits[32].ranges()
+    v6 = rows_by_bits[128].ranges()
     return Layer(name, tuple(numbers), v4, v6, source or Source())
 
 
 def merge_adjacent(rows: Iterable[Row]) -> Iterator[Row]:
     """Joins adjacent rows with equal facts, and removes rows without facts. Rows must be disjoint and ascending."""
+    return (row for row in _join_neighbours(rows) if _has_facts(row))
+
+
+def _has_facts(row: Row) -> bool:
+    _, _, _, facts = row
+    return facts != NO_FACTS
+
+
+def _join_neighbours(rows: Iterable[Row]) -> Iterator[Row]:
     pending: Row | None = None
     for row in rows:
-        bits, first, last, facts = row
-        if pending and pending[2] + 1 == first and pending[0] == bits and (pending[3] is facts or pending[3] == facts):
-            pending = bits, pending[1], last, facts
-            continue
-        if pending and pending[3] != NO_FACTS:
+        if pending:
+            bits, first, last, facts = row
+            pending_bits, pending_first, pending_last, pending_facts = pending
+            is_adjacent = pending_last + 1 == first and pending_bits == bits
+            if is_adjacent and (pending_facts is facts or pending_facts == facts):  # `is` saves time
+                pending = bits, pending_first, last, facts
+                continue
             yield pending
         pending = row
-    if pending and pending[3] != NO_FACTS:
+    if pending:
         yield pending
 
 
 def keep_fields(layer: Layer, only: Collection[str]) -> Layer:
     """The layer with only these fields. `evidence` stays where other facts remain, and AS numbers stay with
     carriers."""
-    kept = frozenset(only) | ({"evidence", "asn"} if "carrier" in only else {"evidence"})
-    rests = (Facts(**{name: getattr(one, name) for name in Facts.__slots__ if name in kept}) for one in layer.facts)
-    facts = (rest if any(getattr(rest, name) for name in LINE_FIELDS) else NO_FACTS for rest in rests)
-    return replace(layer, facts=tuple(facts))
+    names = {*only, "evidence"}
+    if "carrier" in only:
+        names.add("asn")
+    reduced_facts = []
+    for facts in layer.facts:
+        reduced = Facts(**{name: getattr(facts, name) for name in Facts.__slots__ if name in names})
+        determines_lines = any(getattr(reduced, name) for name in LINE_FIELDS)
+        reduced_facts.append(reduced if determines_lines else NO_FACTS)
+    return replace(layer, facts=tuple(reduced_facts))
 
 
 class _Rows:
@@ -161,27 +179,33 @@ class _Rows:
         self._after = last + 1
 
     def ranges(self) -> Ranges:
-        firsts, lasts = (Ranges(self.bits, one.words, self.classes).numbers() for one in (self.firsts, self.lasts))
+        firsts = Ranges(self.bits, self.firsts.words, self.classes).numbers()
+        lasts = Ranges(self.bits, self.lasts.words, self.classes).numbers()
         ranges = zip(firsts, lasts, self.classes, strict=True) if self.ascending else self._narrowest(firsts, lasts)
         return _fill_gaps(self.bits, ranges)
 
     def _narrowest(self, firsts: Sequence[int], lasts: Sequence[int]) -> Iterator[tuple[int, int, int]]:
         """Disjoint ranges (first, last, class) in ascending order, each with the narrowest row that covers it."""
-        covering: list[tuple[int, int]] = []
-        at = 0
-        for row in (*sorted(range(len(firsts)), key=firsts.__getitem__), -1):
-            until = firsts[row] if row >= 0 else 1 << self.bits
-            while covering and at < until:
-                narrowest = -covering[0][1]
-                if lasts[narrowest] < at:
+        covering: list[tuple[int, int]] = []  # a heap of (width, -row): the narrowest on top, or the last of equal ones
+
+        def divide(first: int, after: int) -> Iterator[tuple[int, int, int]]:
+            """The covered ranges from `first` to `after` - 1. No row begins in between."""
+            while covering and first < after:
+                _, negated_row = covering[0]
+                narrowest = -negated_row
+                if lasts[narrowest] < first:
                     heappop(covering)
                     continue
-                last = min(lasts[narrowest], until - 1)
-                yield at, last, self.classes[narrowest]
-                at = last + 1
-            at = until
-            if row >= 0:
-                heappush(covering, (lasts[row] - until, -row))
+                last = min(lasts[narrowest], after - 1)
+                yield first, last, self.classes[narrowest]
+                first = last + 1
+
+        previous_first = 0
+        for row in sorted(range(len(firsts)), key=firsts.__getitem__):
+            yield from divide(previous_first, firsts[row])
+            previous_first = firsts[row]
+            heappush(covering, (lasts[row] - firsts[row], -row))
+        yield from divide(previous_first, 1 << self.bits)
 
 
 def _fill_gaps(bits: int, ranges: Iterable[tuple[int, int, int]]) -> Ranges:
@@ -189,18 +213,18 @@ def _fill_gaps(bits: int, ranges: Iterable[tuple[int, int, int]]) -> Ranges:
     starts = _Addresses(bits)
     classes = array("I")
     after = 0
-    before = -1
+    previous_class = -1
     for first, last, number in ranges:
-        if first > after and before != 0:
+        if first > after and previous_class != 0:
             starts.append(after)
             classes.append(0)
-            before = 0
-        if number != before:
+            previous_class = 0
+        if number != previous_class:
             starts.append(first)
             classes.append(number)
-            before = number
+            previous_class = number
         after = last + 1
-    if after < 1 << bits and before != 0:
+    if after < 1 << bits and previous_class != 0:
         starts.append(after)
         classes.append(0)
     return Ranges(bits, starts.words, classes)
@@ -215,15 +239,15 @@ class _Addresses:
 
     def _append_both(self, number: int) -> None:
         self.words.append(number >> 64)
-        self.words.append(number & LOW)
+        self.words.append(number & LOW_64_BITS)
 
 
 def source_to_json(source: Source) -> dict[str, Any]:
-    """The fields that are not empty."""
+    """The fields of a source that are not empty."""
     return {name: value for name, value in asdict(source).items() if value}
 
 
 def source_from_json(data: dict[str, Any]) -> Source:
-    """Raises TypeError for unknown fields."""
+    """Reads what `source_to_json` returned. Raises TypeError for unknown fields."""
     texts = {name: str(value) for name, value in data.items() if name != "attribution"}
     return Source(**texts, attribution=tuple(map(str, data.get("attribution", ()))))

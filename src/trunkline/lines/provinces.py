@@ -1,6 +1,6 @@
 """Provinces from a database of cities, without the cities that say nothing about the province.
 
-Such databases have the seat of the carrier where they do not know better.
+Where such a database does not know the location of a network, it gives the city of the carrier's headquarters.
 """
 
 from __future__ import annotations
@@ -26,14 +26,20 @@ most are in another province; of the others, 97 to 99 % are in the right one."""
 
 
 def known_shares(matched: Mapping[str, int]) -> Mapping[str, float]:
-    """For each line within a carrier, such as Telecom in Guangdong: of which part of the carrier's IPv4 addresses (0 to
-    1) the province is known. `matched` has the size of each line."""
-    sizes: Counter[str] = Counter()
-    inside = {line.code: line.code.split("_")[1] for line in catalogue().values() if line.code.startswith("cn_")}
-    areas = {line.parent for line in catalogue().values()}
-    for code, carrier in inside.items():
-        sizes[carrier] += 0 if code in areas else matched.get(code, 0)
-    return {code: sizes[carrier] / matched[carrier] for code, carrier in inside.items() if matched.get(carrier)}
+    """For each line within a carrier, such as Telecom in Guangdong: the share of the carrier's IPv4 addresses (0 to 1)
+    whose province is known. `matched` has the size of each line."""
+    carrier_by_line = {code: code.split("_")[1] for code in catalogue() if code.startswith("cn_")}
+    parents = {line.parent for line in catalogue().values()}
+    in_provinces: Counter[str] = Counter()
+    for code, carrier in carrier_by_line.items():
+        is_province = code not in parents
+        if is_province:
+            in_provinces[carrier] += matched.get(code, 0)
+    return {
+        code: in_provinces[carrier] / matched[carrier]
+        for code, carrier in carrier_by_line.items()
+        if matched.get(carrier)
+    }
 
 
 def rows_of_provinces(rows: Iterable[Row], table: LineTable) -> Iterator[Row]:
@@ -46,15 +52,20 @@ def rows_of_provinces(rows: Iterable[Row], table: LineTable) -> Iterator[Row]:
 
 def _within_carriers(rows: Iterable[Row], table: LineTable) -> Iterator[Row]:
     v4 = table.client_classes.v4
-    carriers = [next((line for line in lines if line in SEATS), "") for lines in table.classes]
-    for bits, first, end, facts in rows:
+    carrier_of_class = [_carrier_with_seats(lines) for lines in table.classes]
+    for bits, first, last, facts in rows:
         if bits != 32 or not facts.province:
             continue
+        city, _, _district = facts.evidence.partition(" (")
         position = bisect_right(v4.starts, first) - 1
-        while first <= end:
-            until = min(end, v4.last(position))
-            carrier = carriers[v4.classes[position]]
-            if carrier and facts.evidence.partition(" (")[0] not in SEATS[carrier]:
-                yield 32, first, until, Facts(province=facts.province)
-            first = until + 1
-            position = position + 1
+        while first <= last:
+            part_last = min(last, v4.last(position))
+            carrier = carrier_of_class[v4.classes[position]]
+            if carrier and city not in SEATS[carrier]:
+                yield 32, first, part_last, Facts(province=facts.province)
+            first = part_last + 1
+            position += 1
+
+
+def _carrier_with_seats(lines: Iterable[str]) -> str:
+    return next((line for line in lines if line in SEATS), "")

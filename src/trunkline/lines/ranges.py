@@ -27,30 +27,33 @@ def flatten(ranges: Iterable[tuple[int, int, str]]) -> list[Interval]:
     An interval has the labels of all ranges that cover it: that of the narrowest range first, then in alphabetical
     order. Neighbours with equal labels are joined. Addresses in no range are in no interval.
     """
-    events = []
+    events = []  # (address, whether a range begins or ends there, the range)
     for first, last, label in set(ranges):
-        events += [(first, True, (last - first, label)), (last + 1, False, (last - first, label))]
-    found: list[Interval] = []
-    active: list[tuple[int, str]] = []
-    since = 0
-    for address, opens, one_range in sorted(events):
-        if active and address > since:
+        width_and_label = (last - first, label)
+        events.append((first, True, width_and_label))
+        events.append((last + 1, False, width_and_label))
+    intervals: list[Interval] = []
+    active: list[tuple[int, str]] = []  # the ranges that cover `start`, the narrowest first
+    start = 0
+    for address, begins, width_and_label in sorted(events):
+        if active and address > start:
             labels = tuple(dict.fromkeys(label for _, label in active))
-            if found and found[-1].last + 1 == since and found[-1].labels == labels:
-                since = found.pop().first
-            found.append(Interval(since, address - 1, labels))
-        since = address
-        if opens:
-            insort(active, one_range)
+            previous = intervals[-1] if intervals else None
+            if previous and previous.last + 1 == start and previous.labels == labels:
+                start = intervals.pop().first
+            intervals.append(Interval(start, address - 1, labels))
+        start = address
+        if begins:
+            insort(active, width_and_label)
         else:
-            del active[bisect_left(active, one_range)]
-    return found
+            del active[bisect_left(active, width_and_label)]
+    return intervals
 
 
-WORDS = {32: 1, 128: 2}
+WORDS_PER_ADDRESS = {32: 1, 128: 2}
 """Words per address, by its bits."""
 
-LOW = (1 << 64) - 1
+LOW_64_BITS = (1 << 64) - 1
 """Bit mask of the lower half of an IPv6 address."""
 
 
@@ -78,7 +81,9 @@ class Ranges:
 
     def last(self, position: int) -> int:
         """The last address of a range."""
-        return (self.first(position + 1) if position + 1 < len(self) else 1 << self.bits) - 1
+        if position + 1 < len(self):
+            return self.first(position + 1) - 1
+        return (1 << self.bits) - 1
 
     def numbers(self) -> Sequence[int]:
         """The first addresses of all ranges."""
@@ -87,17 +92,20 @@ class Ranges:
         return [high << 64 | low for high, low in zip(self.starts[0::2], self.starts[1::2], strict=True)]
 
     def ends(self, after_all: int | None = None) -> Iterator[int]:
-        """The address after each range; for the last range it is `after_all`, which is needed for a part of the
-        ranges."""
+        """The address after each range. The last range ends before `after_all`, by default with the address space."""
+        if after_all is None:
+            after_all = 1 << self.bits
         firsts: Iterator[int] = iter(self.starts)
         if self.bits == 128:
-            firsts = (high << 64 | low for high, low in zip(firsts, firsts, strict=True))
-        return chain(islice(firsts, 1, None), (1 << self.bits if after_all is None else after_all,))
+            words = iter(self.starts)
+            firsts = (high << 64 | low for high, low in zip(words, words, strict=True))  # two words at a time
+        return chain(islice(firsts, 1, None), [after_all])
 
     def lengths(self) -> Iterator[int]:
         """The number of addresses in each range."""
         firsts = self.numbers()
-        return map(sub, chain(firsts[1:], (1 << self.bits,)), firsts)
+        ends = chain(firsts[1:], [1 << self.bits])
+        return map(sub, ends, firsts)
 
     def sizes(self, classes: int) -> list[int]:
         """The number of addresses in each class; `classes` is the number of classes."""
@@ -112,12 +120,12 @@ class Ranges:
 
     def part(self, position: int, until: int) -> Ranges:
         """The ranges from `position` to `until` - 1."""
-        width = WORDS[self.bits]
+        width = WORDS_PER_ADDRESS[self.bits]
         return Ranges(self.bits, self.starts[position * width : until * width], self.classes[position:until])
 
     def cut(self, borders: Iterable[int]) -> Ranges:
         """Splits ranges so that one begins at each of `borders`, which are ascending addresses."""
-        width = WORDS[self.bits]
+        width = WORDS_PER_ADDRESS[self.bits]
         starts = array(self.starts.typecode)
         classes = array(self.classes.typecode)
         copied = 0
@@ -127,7 +135,7 @@ class Ranges:
                 continue
             starts += self.starts[copied * width : (position + 1) * width]
             classes += self.classes[copied : position + 1]
-            starts.extend((border,) if width == 1 else (border >> 64, border & LOW))
+            starts.extend((border,) if width == 1 else (border >> 64, border & LOW_64_BITS))
             classes.append(self.classes[position])
             copied = position + 1
         starts += self.starts[copied * width :]
@@ -139,7 +147,8 @@ def ranges_of(bits: int, firsts: Iterable[int], classes: array[int]) -> Ranges:
     """Ranges from their first addresses and classes."""
     if bits == 32:
         return Ranges(bits, array("I", firsts), classes)
-    return Ranges(bits, array("Q", chain.from_iterable((first >> 64, first & LOW) for first in firsts)), classes)
+    words = chain.from_iterable((first >> 64, first & LOW_64_BITS) for first in firsts)
+    return Ranges(bits, array("Q", words), classes)
 
 
 @dataclass(frozen=True, slots=True)
@@ -165,38 +174,40 @@ ComparedRange = tuple[int, int, int, int]
 """(first address, number of addresses, class in the first division, class in the second)."""
 
 
-CHUNK = 512
+RANGES_PER_CHUNK = 512
 """Ranges that are compared at once, to skip equal parts quickly."""
 
 
-def pairwise_ranges(one: Ranges, other: Ranges) -> Iterator[ComparedRange]:
+def pairwise_ranges(ours: Ranges, theirs: Ranges) -> Iterator[ComparedRange]:
     """All addresses in ascending order, divided wherever one of the two divisions begins a range."""
-    return _pieces(one, other, 0, 1 << one.bits)
+    return _pieces(ours, theirs, 0, 1 << ours.bits)
 
 
-def differing_ranges(one: Ranges, other: Ranges, chunk: int = CHUNK) -> Iterator[ComparedRange]:
-    """The same without equal chunks. If one division was derived from the other, that skips nearly all ranges."""
-    for at in range(0, len(one), chunk):
-        ours = one.part(at, at + chunk)
-        first = ours.first(0)
-        after = one.last(at + len(ours) - 1) + 1
-        theirs = other.part(other.position(first), other.position(after - 1) + 1)
-        if ours != theirs:
-            yield from _pieces(ours, theirs, first, after)
+def differing_ranges(ours: Ranges, theirs: Ranges, chunk: int = RANGES_PER_CHUNK) -> Iterator[ComparedRange]:
+    """Like `pairwise_ranges`, but skips equal chunks: nearly all, if one division was derived from the other."""
+    for position in range(0, len(ours), chunk):
+        our_part = ours.part(position, position + chunk)
+        first = our_part.first(0)
+        last = ours.last(position + len(our_part) - 1)
+        their_part = theirs.part(theirs.position(first), theirs.position(last) + 1)
+        if our_part != their_part:
+            yield from _pieces(our_part, their_part, first, last + 1)
 
 
-def _pieces(one: Ranges, other: Ranges, at: int, after_all: int) -> Iterator[ComparedRange]:
-    ones, others = (zip(half.ends(after_all), half.classes, strict=True) for half in (one, other))
-    one_end, one_class = next(ones)
-    other_end, other_class = next(others)
-    while at < after_all:
-        end = one_end if one_end < other_end else other_end
-        yield at, end - at, one_class, other_class
-        at = end
-        if one_end == end:
-            one_end, one_class = next(ones, (after_all, 0))
-        if other_end == end:
-            other_end, other_class = next(others, (after_all, 0))
+def _pieces(ours: Ranges, theirs: Ranges, first: int, after_all: int) -> Iterator[ComparedRange]:
+    """The addresses from `first` to `after_all` - 1, divided wherever a range of either division ends."""
+    our_ranges = zip(ours.ends(after_all), ours.classes, strict=True)
+    their_ranges = zip(theirs.ends(after_all), theirs.classes, strict=True)
+    our_end, our_class = next(our_ranges)
+    their_end, their_class = next(their_ranges)
+    while first < after_all:
+        end = our_end if our_end < their_end else their_end  # faster than min()
+        yield first, end - first, our_class, their_class
+        first = end
+        if our_end == end:
+            our_end, our_class = next(our_ranges, (after_all, 0))
+        if their_end == end:
+            their_end, their_class = next(their_ranges, (after_all, 0))
 
 
 def networks_of_48_bits(addresses: int) -> int:

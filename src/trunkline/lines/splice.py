@@ -28,22 +28,23 @@ class ClassNumbers:
         self.classes = list(classes)
         self._numbers: dict[tuple[Labels, int], int] = {}
 
-    def above(self, own: Labels, below: int) -> int:
-        """The class with the lines `own` before those of the class `below`."""
-        number = self._numbers.setdefault((own, below), len(self.classes))
+    def above(self, custom_lines: Labels, below: int) -> int:
+        """The class with the lines `custom_lines` before those of the class `below`."""
+        number = self._numbers.setdefault((custom_lines, below), len(self.classes))
         if number == len(self.classes):
-            self.classes.append((*own, *(line for line in self.classes[below] if line not in own)))
+            remaining = [line for line in self.classes[below] if line not in custom_lines]
+            self.classes.append((*custom_lines, *remaining))
         return number
 
 
-def line_ranges(own: Mapping[str, Sequence[str]]) -> list[LineRange]:
+def line_ranges(networks_by_line: Mapping[str, Sequence[str]]) -> list[LineRange]:
     """The address ranges of custom lines (code → CIDR prefixes of either family).
 
     Raises DocumentError for an invalid prefix, and for the code of a system line.
     """
     ranges: list[LineRange] = []
     problems: list[Problem] = []
-    for code, cidrs in own.items():
+    for code, cidrs in networks_by_line.items():
         if find_line(code):
             problems.append(Problem(f"line {code}", "", Reason("system_line", name=code)))
         for number, cidr in enumerate(cidrs):
@@ -59,14 +60,14 @@ def line_ranges(own: Mapping[str, Sequence[str]]) -> list[LineRange]:
 def splice(ranges: Ranges, lines: Iterable[LineRange], numbers: ClassNumbers) -> Ranges:
     """Adds custom lines to the ranges. The time depends on the number of their networks, not of the ranges."""
     intervals = flatten((first, last, code) for bits, first, last, code in lines if bits == ranges.bits)
-    borders = sorted({one.first for one in intervals} | {one.last + 1 for one in intervals})
+    borders = sorted({interval.first for interval in intervals} | {interval.last + 1 for interval in intervals})
     result = ranges.cut(border for border in borders if border < 1 << ranges.bits)
-    for one in intervals:
-        part = slice(result.position(one.first), result.position(one.last) + 1)
+    for interval in intervals:
+        part = slice(result.position(interval.first), result.position(interval.last) + 1)
         below = result.classes[part]
-        renumbered = {before: numbers.above(one.labels, before) for before in sorted(set(below))}
+        renumbered = {before: numbers.above(interval.labels, before) for before in sorted(set(below))}
         if len(numbers.classes) > CLASS_LIMIT:
             reason = Reason("lines_overlap", limit=CLASS_LIMIT)
-            raise DocumentError([Problem("line " + ", ".join(one.labels), "", reason)])
+            raise DocumentError([Problem("line " + ", ".join(interval.labels), "", reason)])
         result.classes[part] = array("H", map(renumbered.__getitem__, below))
     return result

@@ -58,13 +58,13 @@ class LineTable:
         lines = self.classes[client_class]
         return Match(client_class, lines, to_address(ranges.bits, first), to_address(ranges.bits, last))
 
-    def with_custom_lines(self, own: Mapping[str, Sequence[str]]) -> LineTable:
+    def with_custom_lines(self, networks_by_line: Mapping[str, Sequence[str]]) -> LineTable:
         """The table with custom lines (code → CIDR prefixes of either family), which take precedence.
 
         If several match, the longest prefix comes first, then the order of codes decides. Raises DocumentError for an
         invalid prefix, and for the code of a system line.
         """
-        return self.with_line_ranges(line_ranges(own))
+        return self.with_line_ranges(line_ranges(networks_by_line))
 
     def with_line_ranges(self, ranges: Sequence[LineRange]) -> LineTable:
         """The table with custom lines given as address ranges."""
@@ -83,14 +83,17 @@ class LineTable:
         ranges = self.client_classes.v4 if family == 4 else self.client_classes.v6
         sizes = list(ranges.lengths())
         public: dict[str, str] = {}
-        other: dict[str, str] = {}
+        special: dict[str, str] = {}
         for position in sorted(range(len(ranges)), key=sizes.__getitem__, reverse=True):
             line = self.classes[ranges.classes[position]][0]
             if line in public:
                 continue
             address = _example_in(ranges, position)
-            (public if _is_public(address) else other).setdefault(line, str(address))
-        return other | public
+            if _is_public(address):
+                public[line] = str(address)
+            else:
+                special.setdefault(line, str(address))
+        return special | public
 
     @cached_property
     def class_sizes(self) -> Sequence[int]:
@@ -100,13 +103,13 @@ class LineTable:
     @cached_property
     def matched(self) -> Mapping[str, int]:
         """The number of IPv4 addresses of each line that has any addresses; 0 if it has only IPv6 addresses."""
-        sizes = self.class_sizes
-        of_v6 = set(self.client_classes.v6.classes)
-        found: dict[str, int] = {}
-        for number, (size, lines) in enumerate(zip(sizes, self.classes, strict=True)):
-            for line in lines if size or number in of_v6 else ():
-                found[line] = found.get(line, 0) + size
-        return found
+        v6_classes = set(self.client_classes.v6.classes)
+        sizes: dict[str, int] = {}
+        for number, (size, lines) in enumerate(zip(self.class_sizes, self.classes, strict=True)):
+            if size or number in v6_classes:
+                for line in lines:
+                    sizes[line] = sizes.get(line, 0) + size
+        return sizes
 
     @cached_property
     def unmatched(self) -> Unmatched:
@@ -139,7 +142,10 @@ def separate_private(table: LineTable) -> LineTable:
 
 
 def _renumbered(ranges: Ranges, unmatched: Collection[int], private: int) -> Ranges:
-    """No two private networks are adjacent, and none is at the end of the address space."""
+    """Moves private addresses from the `unmatched` classes to the class `private`.
+
+    This relies on no two private networks being adjacent, and none being at the end of the address space.
+    """
     networks = sorted((first, last) for bits, first, last in map(parse_network, PRIVATE) if bits == ranges.bits)
     result = ranges.cut(border for first, last in networks for border in (first, last + 1))
     for first, last in networks:

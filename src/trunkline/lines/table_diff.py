@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Container, Mapping, Sequence
 from dataclasses import dataclass, field
 
@@ -39,15 +39,15 @@ class LineTableDiff:
     """All addresses whose lines change, or the order of their lines; the largest changes first.
 
     `v4` addresses and `v6` /48 networks are known, which means that one of the tables has more than `default` for them.
-    `lines` has the result of `by_line`, if it was computed before changes were combined. `had` has the addresses of
-    each line in the old table, in the same units.
+    `lines` has the result of `by_line`, if it was computed before changes were combined. `old_sizes` has the addresses
+    of each line in the old table, in the same units.
     """
 
     changes: tuple[LineChange, ...]
     v4: int
     v6: int
     lines: Mapping[str, LineTotals] = field(default_factory=dict)
-    had: Mapping[str, tuple[int, int]] = field(default_factory=dict, compare=False)
+    old_sizes: Mapping[str, tuple[int, int]] = field(default_factory=dict, compare=False)
 
     def share(self) -> tuple[float, float]:
         """The share of known addresses that change, from 0 to 1: IPv4, IPv6."""
@@ -59,67 +59,90 @@ class LineTableDiff:
         """Losses and gains of each line that changes, the largest first."""
         if self.lines:
             return self.lines
-        totals: defaultdict[str, list[int]] = defaultdict(lambda: [0, 0, 0, 0])
+        lost_v4: Counter[str] = Counter()
+        lost_v6: Counter[str] = Counter()
+        gained_v4: Counter[str] = Counter()
+        gained_v6: Counter[str] = Counter()
         for change in self.changes:
-            for lines, others, at in ((change.before, change.after, 0), (change.after, change.before, 2)):
-                for line in lines:
-                    if line not in others:
-                        totals[line][at] += change.v4
-                        totals[line][at + 1] += change.v6
-        largest = sorted(totals.items(), key=lambda one: (-sum(one[1][0::2]), -sum(one[1][1::2]), one[0]))
-        return {line: LineTotals(*amounts) for line, amounts in largest}
+            for line in set(change.before).difference(change.after):
+                lost_v4[line] += change.v4
+                lost_v6[line] += change.v6
+            for line in set(change.after).difference(change.before):
+                gained_v4[line] += change.v4
+                gained_v6[line] += change.v6
+
+        def largest_first(line: str) -> tuple[int, int, str]:
+            moved_v4 = lost_v4[line] + gained_v4[line]
+            moved_v6 = lost_v6[line] + gained_v6[line]
+            return -moved_v4, -moved_v6, line
+
+        lines = sorted(lost_v4.keys() | gained_v4.keys(), key=largest_first)
+        return {line: LineTotals(lost_v4[line], lost_v6[line], gained_v4[line], gained_v6[line]) for line in lines}
 
 
 def limited_to(diff: LineTableDiff, lines: Container[str]) -> LineTableDiff:
     """Combines changes that differ only in other lines than these. The totals of each line stay the same."""
-    found: defaultdict[LinePair, list[int]] = defaultdict(lambda: [0, 0])
+    v4: Counter[LinePair] = Counter()
+    v6: Counter[LinePair] = Counter()
     for change in diff.changes:
-        before, after = (tuple(filter(lines.__contains__, labels)) for labels in (change.before, change.after))
-        found[before, after][0] += change.v4
-        found[before, after][1] += change.v6
-    changes = tuple(LineChange(*lines, *sizes) for lines, sizes in found.items())
+        before = tuple(line for line in change.before if line in lines)
+        after = tuple(line for line in change.after if line in lines)
+        v4[before, after] += change.v4
+        v6[before, after] += change.v6
+    changes = tuple(LineChange(before, after, v4[before, after], v6[before, after]) for before, after in v4)
     return LineTableDiff(changes, diff.v4, diff.v6, diff.by_line())
 
 
 def diff_tables(before: LineTable, after: LineTable) -> LineTableDiff:
     """Compares two tables; takes less than a second."""
-    pairs = zip(before.client_classes.halves, after.client_classes.halves, strict=True)
-    v4, v6 = (_by_lines(*pair, before.classes, after.classes) for pair in pairs)
-    changed = (
-        LineChange(*lines, v4.get(lines, 0), networks_of_48_bits(v6.get(lines, 0)))
-        for lines in v4.keys() | v6.keys()
-        if lines[0] != lines[1]
-    )
-    largest = sorted(changed, key=lambda change: (-change.v4, -change.v6, change.before, change.after))
-    return LineTableDiff(tuple(largest), _known(v4), networks_of_48_bits(_known(v6)), had=_had(v4, v6))
+    v4 = _sizes_by_lines(before.client_classes.v4, after.client_classes.v4, before.classes, after.classes)
+    v6 = _sizes_by_lines(before.client_classes.v6, after.client_classes.v6, before.classes, after.classes)
+    changes = []
+    for pair in v4.keys() | v6.keys():
+        old_lines, new_lines = pair
+        if old_lines != new_lines:
+            v6_networks = networks_of_48_bits(v6.get(pair, 0))
+            changes.append(LineChange(old_lines, new_lines, v4.get(pair, 0), v6_networks))
+    changes.sort(key=lambda change: (-change.v4, -change.v6, change.before, change.after))
+    known_v4 = _count_known(v4)
+    known_v6 = networks_of_48_bits(_count_known(v6))
+    return LineTableDiff(tuple(changes), known_v4, known_v6, old_sizes=_old_sizes(v4, v6))
 
 
-def _by_lines(
+def _sizes_by_lines(
     before: Ranges, after: Ranges, classes_before: Sequence[Labels], classes_after: Sequence[Labels]
 ) -> Mapping[LinePair, int]:
     """The number of addresses for each pair of lines before and after."""
-    sizes: defaultdict[int, int] = defaultdict(int)
-    unchanged = before.sizes(len(classes_before))
-    for _, size, was, now in differing_ranges(before, after):
-        sizes[was << 16 | now] += size
-        unchanged[was] -= size
-    for number, size in enumerate(unchanged):
+    by_classes: defaultdict[tuple[int, int], int] = defaultdict(int)
+    skipped = before.sizes(len(classes_before))  # what remains of these sizes is in equal chunks
+    for _, size, old_class, new_class in differing_ranges(before, after):
+        by_classes[old_class, new_class] += size
+        skipped[old_class] -= size
+    for client_class, size in enumerate(skipped):
         if size:
-            sizes[number << 16 | number] += size
-    found: defaultdict[LinePair, int] = defaultdict(int)
-    for pair, size in sizes.items():
-        found[classes_before[pair >> 16], classes_after[pair & 0xFFFF]] += size
-    return found
+            by_classes[client_class, client_class] += size
+    by_lines: defaultdict[LinePair, int] = defaultdict(int)
+    for (old_class, new_class), size in by_classes.items():
+        by_lines[classes_before[old_class], classes_after[new_class]] += size
+    return by_lines
 
 
-def _known(amounts: Mapping[LinePair, int]) -> int:
-    return sum(size for lines, size in amounts.items() if lines != ((DEFAULT,), (DEFAULT,)))
+def _count_known(sizes: Mapping[LinePair, int]) -> int:
+    """The number of addresses for which either table has more than `default`."""
+    unknown = ((DEFAULT,), (DEFAULT,))
+    return sum(size for pair, size in sizes.items() if pair != unknown)
 
 
-def _had(v4: Mapping[LinePair, int], v6: Mapping[LinePair, int]) -> Mapping[str, tuple[int, int]]:
-    found: defaultdict[str, list[int]] = defaultdict(lambda: [0, 0])
-    for family, amounts in enumerate((v4, v6)):
-        for (before, _), size in amounts.items():
-            for line in before:
-                found[line][family] += size
-    return {line: (addresses, networks_of_48_bits(more)) for line, (addresses, more) in found.items()}
+def _old_sizes(v4: Mapping[LinePair, int], v6: Mapping[LinePair, int]) -> Mapping[str, tuple[int, int]]:
+    """The IPv4 addresses and IPv6 /48 networks of each line in the old table."""
+    v4_sizes = _sum_by_old_line(v4)
+    v6_sizes = _sum_by_old_line(v6)
+    return {line: (v4_sizes[line], networks_of_48_bits(v6_sizes[line])) for line in [*v4_sizes, *v6_sizes]}
+
+
+def _sum_by_old_line(sizes: Mapping[LinePair, int]) -> Counter[str]:
+    totals: Counter[str] = Counter()
+    for (old_lines, _), size in sizes.items():
+        for line in old_lines:
+            totals[line] += size
+    return totals

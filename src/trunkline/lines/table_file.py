@@ -22,8 +22,7 @@ import zlib
 from array import array
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from functools import reduce
-from typing import Any, cast
+from typing import Any, NamedTuple, cast
 
 from trunkline.errors import LineTableUnreadable
 from trunkline.lines.layer import NO_FACTS, Facts, Layer, source_from_json, source_to_json
@@ -32,120 +31,143 @@ from trunkline.lines.table import LineTable
 
 MAGIC = b"trunkline flat 3\n"
 
-_LINE = re.compile(rb".*\n")
+_HEADER_LINE = re.compile(rb".*\n")
 
-CRC = 4
+CRC_BYTES = 4
 """Bytes of the checksum."""
 
-CLASSES = {"layer": "I", "table": "H"}
+CLASS_TYPECODES = {"layer": "I", "table": "H"}
 """Array type of the classes."""
 
-Words = Mapping[str, Any]
+Header = Mapping[str, Any]
+
+
+class _Column(NamedTuple):
+    """A column in a file: its array type, the bytes for each range, and the offsets of its beginning and end."""
+
+    typecode: str
+    entry_size: int
+    begin: int
+    end: int
 
 
 def layer_to_bytes(layer: Layer) -> list[bytes]:
     """The content of a layer's file, in parts."""
-    facts = [[getattr(one, name) for name in Facts.__slots__] for one in layer.facts]
-    words = {"name": layer.name, "source": source_to_json(layer.source), "facts": facts}
-    return _encode("layer", words, layer.v4, layer.v6)
+    rows = [[getattr(facts, name) for name in Facts.__slots__] for facts in layer.facts]
+    header = {"name": layer.name, "source": source_to_json(layer.source), "facts": rows}
+    return _encode("layer", header, layer.v4, layer.v6)
 
 
 def table_to_bytes(table: LineTable) -> list[bytes]:
     """The content of a table's file, in parts."""
-    return _encode("table", {"version": table.version, "classes": table.classes}, *table.client_classes.halves)
+    header = {"version": table.version, "classes": table.classes}
+    return _encode("table", header, table.client_classes.v4, table.client_classes.v6)
 
 
 def layer_from_bytes(content: bytes | memoryview) -> Layer:
     """Reads a layer. Its ranges are views of `content`, which must not change. Raises LineTableUnreadable."""
     with _reading():
-        words, columns = _parse(content, "layer")
-        facts = tuple(Facts(*map(sys.intern, one)) for one in words["facts"])
+        header, columns = _parse(content, "layer")
+        facts = tuple(Facts(*map(sys.intern, row)) for row in header["facts"])
         if facts[0] != NO_FACTS:
             raise ValueError("the first entry is not empty")
-        return Layer(str(words["name"]), facts, *_halves(columns), source_from_json(words["source"]))
+        v4, v6 = _halves(columns)
+        return Layer(str(header["name"]), facts, v4, v6, source_from_json(header["source"]))
 
 
 def table_from_bytes(content: bytes | memoryview) -> LineTable:
     """Reads a table and copies it. Raises LineTableUnreadable."""
     with _reading():
-        words, columns = _parse(content, "table")
-        classes = tuple(tuple(map(str, lines)) for lines in words["classes"])
-        return LineTable(ClientClasses(len(classes), *_halves(map(_copied, columns))), classes, str(words["version"]))
+        header, columns = _parse(content, "table")
+        classes = tuple(tuple(map(str, lines)) for lines in header["classes"])
+        v4, v6 = _halves(map(_copied, columns))
+        return LineTable(ClientClasses(len(classes), v4, v6), classes, str(header["version"]))
 
 
 def pack_layer(layer: Layer) -> bytes:
-    """A compressed file. The same layer always gives the same bytes."""
+    """The compressed file of a layer. Equal layers always give equal bytes."""
     return lzma.compress(_with_planes(layer_to_bytes(layer), "layer"), preset=6 | lzma.PRESET_EXTREME)
 
 
 def pack_table(table: LineTable) -> bytes:
-    """The same for a table, without its layers."""
+    """The compressed file of a table, without its layers. Equal tables always give equal bytes."""
     return zlib.compress(_with_planes(table_to_bytes(table), "table"), level=9)
 
 
 def unpack_layer(packed: bytes) -> Layer:
-    """Raises LineTableUnreadable for damaged and other files."""
+    """Reads the compressed file of a layer. Raises LineTableUnreadable for damaged and other files."""
     return layer_from_bytes(_without_planes(packed, lzma.decompress))
 
 
 def unpack_table(packed: bytes) -> LineTable:
-    """Raises LineTableUnreadable for damaged and other files."""
+    """Reads the compressed file of a table. Raises LineTableUnreadable for damaged and other files."""
     return table_from_bytes(_without_planes(packed, zlib.decompress))
 
 
 def _with_planes(parts: Sequence[bytes], kind: str) -> bytes:
+    """The content of a file, with each column rearranged into byte planes."""
     *header, v4_starts, v4_classes, v6_starts, v6_classes, crc = parts
-    sizes = (array(typecode).itemsize * width for typecode, _, width in _shape(kind))
-    columns = zip((v4_starts, v4_classes, v6_starts, v6_classes), sizes, strict=True)
-    return b"".join([*header, *(column[plane::size] for column, size in columns for plane in range(size)), crc])
+    columns = (v4_starts, v4_classes, v6_starts, v6_classes)
+    planes: list[bytes] = []
+    for column, (typecode, _, width) in zip(columns, _shape(kind), strict=True):
+        entry_size = array(typecode).itemsize * width
+        planes.extend(column[plane::entry_size] for plane in range(entry_size))
+    return b"".join([*header, *planes, crc])
 
 
 def _without_planes(packed: bytes, decompress: Callable[[bytes], bytes]) -> memoryview:
+    """Decompresses a file, and restores its columns from their byte planes."""
     with _reading():
         planes = memoryview(decompress(packed))
-        words, at = _header(planes)
+        header, offset = _read_header(planes)
         content = bytearray(planes)
-        for _, size, begin, end in _columns(words, at):
-            count = (end - begin) // size
-            for plane in range(size):
-                content[begin + plane : end : size] = planes[begin + plane * count :][:count]
+        for _, entry_size, begin, end in _columns(header, offset):
+            count = (end - begin) // entry_size
+            for plane in range(entry_size):
+                plane_begin = begin + plane * count
+                content[begin + plane : end : entry_size] = planes[plane_begin : plane_begin + count]
     return memoryview(content)
 
 
-def _columns(words: Words, at: int) -> Iterator[tuple[str, int, int, int]]:
-    """Array type, bytes per range, first and last position of each column; `at` is where the first one begins."""
-    for typecode, half, width in _shape(words["kind"]):
-        size = array(typecode).itemsize * width
-        end = at + int(words[half]) * size
-        yield typecode, size, at, end
-        at = end
+def _columns(header: Header, offset: int) -> Iterator[_Column]:
+    """The columns of a file, the first of which begins at `offset`."""
+    for typecode, family, width in _shape(header["kind"]):
+        entry_size = array(typecode).itemsize * width
+        end = offset + int(header[family]) * entry_size
+        yield _Column(typecode, entry_size, offset, end)
+        offset = end
 
 
 def _shape(kind: str) -> tuple[tuple[str, str, int], ...]:
     """For each column: array type, address family, words per range."""
-    classes = CLASSES[kind]
+    classes = CLASS_TYPECODES[kind]
     return ("I", "v4", 1), (classes, "v4", 1), ("Q", "v6", 2), (classes, "v6", 1)
 
 
-def _encode(kind: str, words: Words, v4: Ranges, v6: Ranges) -> list[bytes]:
+def _encode(kind: str, header: Header, v4: Ranges, v6: Ranges) -> list[bytes]:
     columns = [column.tobytes() for half in (v4, v6) for column in (half.starts, half.classes)]
     sizes = {"kind": kind, "order": sys.byteorder, "v4": len(v4), "v6": len(v6)}
-    header = json.dumps({**sizes, **words}, ensure_ascii=False).encode()
-    parts = [MAGIC, header, b"\n", *columns]
-    return [*parts, reduce(lambda crc, part: zlib.crc32(part, crc), parts, 0).to_bytes(CRC, "little")]
+    header_line = json.dumps({**sizes, **header}, ensure_ascii=False).encode()
+    parts = [MAGIC, header_line, b"\n", *columns]
+    crc = 0
+    for part in parts:
+        crc = zlib.crc32(part, crc)
+    return [*parts, crc.to_bytes(CRC_BYTES, "little")]
 
 
-def _parse(content: bytes | memoryview, kind: str) -> tuple[Words, Sequence[memoryview]]:
+def _parse(content: bytes | memoryview, kind: str) -> tuple[Header, Sequence[memoryview]]:
     """The header and the numbers of each column. They are trusted, because the checksum matches."""
     view = _verify_checksum(memoryview(content))
-    words, at = _header(view)
-    if words["kind"] != kind:
+    header, offset = _read_header(view)
+    if header["kind"] != kind:
         raise ValueError("it has another type")
-    shapes = [*_columns(words, at)]
-    if shapes[-1][-1] != len(view) or not words["v4"] or not words["v6"]:
+    layout = list(_columns(header, offset))
+    if layout[-1].end != len(view) or not header["v4"] or not header["v6"]:
         raise ValueError("it is too short or too long")
-    columns = [view[at:end].cast(cast(Any, typecode)) for typecode, _, at, end in shapes]
-    return words, columns if words["order"] == sys.byteorder else [*map(_swapped, columns)]
+    columns = [view[column.begin : column.end].cast(cast(Any, column.typecode)) for column in layout]
+    if header["order"] != sys.byteorder:
+        return header, [_swapped(column) for column in columns]
+    return header, columns
 
 
 def _halves(columns: Iterable[Any]) -> tuple[Ranges, Ranges]:
@@ -161,7 +183,7 @@ def _copied(column: memoryview) -> array[int]:
 
 
 def _swapped(column: memoryview) -> memoryview:
-    """The column of a machine with the other byte order."""
+    """Converts a column that a machine with the other byte order wrote."""
     numbers = _copied(column)
     numbers.byteswap()
     return memoryview(numbers)
@@ -171,17 +193,17 @@ def _verify_checksum(view: memoryview) -> memoryview:
     """The content without the checksum; raises ValueError if it is wrong."""
     if view[: len(MAGIC)] != MAGIC:
         raise ValueError("unknown format or version")
-    if zlib.crc32(view[:-CRC]) != int.from_bytes(view[-CRC:], "little"):
+    if zlib.crc32(view[:-CRC_BYTES]) != int.from_bytes(view[-CRC_BYTES:], "little"):
         raise ValueError("its checksum is wrong")
-    return view[:-CRC]
+    return view[:-CRC_BYTES]
 
 
-def _header(view: memoryview) -> tuple[Words, int]:
+def _read_header(view: memoryview) -> tuple[Header, int]:
     """The header, and the offset of the data after it."""
-    found = _LINE.match(view, len(MAGIC))
-    if not found:
+    line = _HEADER_LINE.match(view, len(MAGIC))
+    if not line:
         raise ValueError("it ends too early")
-    return json.loads(found[0]), found.end()
+    return json.loads(line[0]), line.end()
 
 
 @contextmanager

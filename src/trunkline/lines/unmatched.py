@@ -22,7 +22,8 @@ MIN_ADDRESSES = 1 << 16
 
 LARGE_CARRIERS = ("telecom", "unicom", "mobile")
 
-MAX_NAMED = 5
+MAX_NAMED_LINES = 5
+"""The most lines that one warning names."""
 
 
 def unmatched_lines(matched: Mapping[str, int]) -> Unmatched:
@@ -37,30 +38,31 @@ def _is_sparse(code: str, count: int) -> bool:
 
 def warn_of_unmatched(config: Config, unmatched: Unmatched, changed: Iterable[Key] | None = None) -> list[Problem]:
     """A warning for each reference that uses such lines; with `changed`, only in these documents."""
-    known = config.documents
+    documents: Iterable[Document] = config.documents.values()
+    if changed is not None:
+        documents = [config.documents[key] for key in changed if key in config.documents]
     once = OncePerSettings()
-    documents = known.values() if changed is None else [known[key] for key in changed if key in known]
     return [
         problem.at(f"{document.kind} {document.key}")
         for document in documents
-        for problem in _of_document(document, unmatched, once)
+        for problem in _document_warnings(document, unmatched, once)
     ]
 
 
-def _of_document(document: Document, unmatched: Unmatched, once: OncePerSettings) -> Iterable[FieldProblem]:
+def _document_warnings(document: Document, unmatched: Unmatched, once: OncePerSettings) -> Iterable[FieldProblem]:
     match document:
         case AccessDomain():
-            return once(_of_pools, document, unmatched)
+            return once(_pool_warnings, document, unmatched)
         case Pool():
-            return _of_shares("addresses", document.addresses, unmatched)
+            return _share_warnings("addresses", document.addresses, unmatched)
     return ()
 
 
-def _of_pools(domain: SteeringSettings, unmatched: Unmatched) -> FieldProblems:
-    return _of_shares("pools", domain.pools, unmatched)
+def _pool_warnings(domain: SteeringSettings, unmatched: Unmatched) -> FieldProblems:
+    return _share_warnings("pools", domain.pools, unmatched)
 
 
-def _of_shares(field: str, shares: Sequence[Share], unmatched: Unmatched) -> FieldProblems:
+def _share_warnings(field: str, shares: Sequence[Share], unmatched: Unmatched) -> FieldProblems:
     for index, share in enumerate(shares):
         if unmatched.keys().isdisjoint(map(canonical, share.lines)):
             continue
@@ -70,24 +72,26 @@ def _of_shares(field: str, shares: Sequence[Share], unmatched: Unmatched) -> Fie
 
 
 def _warnings(lines: Sequence[str], unmatched: Unmatched) -> Iterable[Reason]:
-    counts = {code: unmatched[code] for code in lines}
-    if none := [code for code, count in counts.items() if count is None]:
-        reason = Reason("lines_without_addresses", lines=tuple(none[:MAX_NAMED]), more=_more(none))
-        yield reason.with_remedy(_remedy(none[0], unmatched))
-    if few := [Reason("line_addresses", line=code, count=count) for code, count in counts.items() if count is not None]:
-        reason = Reason("lines_with_few_addresses", found=tuple(few[:MAX_NAMED]), more=_more(few))
-        yield reason.with_remedy(_remedy(next(code for code in counts if counts[code] is not None), unmatched))
+    empty = [code for code in lines if unmatched[code] is None]
+    if empty:
+        reason = Reason("lines_without_addresses", lines=tuple(empty[:MAX_NAMED_LINES]), more=_count_unnamed(empty))
+        yield reason.with_remedy(_remedy(empty[0], unmatched))
+    sparse = [code for code in lines if unmatched[code] is not None]
+    if sparse:
+        counts = tuple(Reason("line_addresses", line=code, count=unmatched[code]) for code in sparse[:MAX_NAMED_LINES])
+        reason = Reason("lines_with_few_addresses", found=counts, more=_count_unnamed(sparse))
+        yield reason.with_remedy(_remedy(sparse[0], unmatched))
 
 
 def _remedy(code: str, unmatched: Unmatched) -> Reason:
     """Suggests a wider line with addresses, if there is one, and an import of the missing networks."""
-    wider = next((one for one in ancestors(code) if one not in unmatched and one != DEFAULT), None)
-    narrower = next((one.code for one in catalogue().values() if one.parent == code), "")
+    wider = next((line for line in ancestors(code) if line not in unmatched and line != DEFAULT), None)
+    narrower = next((line.code for line in catalogue().values() if line.parent == code), "")
     if wider:
         return Reason("add_wider_line", line=wider, name=narrower or code)
     return Reason("import_networks", name=narrower or code)
 
 
-def _more(found: Sequence[object]) -> int | None:
-    """How many are not named."""
-    return len(found) - MAX_NAMED if len(found) > MAX_NAMED else None
+def _count_unnamed(lines: Sequence[str]) -> int | None:
+    """How many of these lines a warning does not name; None if it names all."""
+    return len(lines) - MAX_NAMED_LINES if len(lines) > MAX_NAMED_LINES else None

@@ -172,7 +172,7 @@ def _by_asn(config: Config, layers: Sequence[Layer], client: IPAddress) -> Itera
 def _layer_value(match: LayerMatch, resulting_fields: Mapping[str, str]) -> LayerValue:
     """Special-purpose networks have no values, and so clear all fields. A supernet has, besides its carrier, the
     country that follows from it."""
-    entry = match.found
+    entry = match.entry
     values = _fields(entry.facts) | {field: resulting_fields[field] for field in match.fields}
     deciding_fields = LINE_FIELDS if match.layer == SPECIAL else match.fields
     evidence = entry.facts.evidence
