@@ -30,21 +30,21 @@ from trunkline.lines.layer import Row
 def formats() -> Mapping[str, Format]:
     """All formats by name, in alphabetical order."""
     modules = (import_module(f"{__name__}.{module.name}") for module in iter_modules(__path__))
-    found: list[Format] = [module.FORMAT for module in modules if hasattr(module, "FORMAT")]
-    return MappingProxyType({one.name: one for one in sorted(found, key=lambda one: one.name)})
+    by_name = {module.FORMAT.name: module.FORMAT for module in modules if hasattr(module, "FORMAT")}
+    return MappingProxyType(dict(sorted(by_name.items())))
 
 
 def sniff(path: Path) -> Format:
     """Detects the format of a file; raises LayerRefused with a list of formats if it is unknown."""
     head, tail = sample(path)
-    for one in formats().values():
-        if one.looks_like(head, tail):
-            return one
+    for format in formats().values():
+        if format.looks_like(head, tail):
+            return format
     if not head:
         raise LayerRefused(path.name, "it is empty")
     if not tail or is_packed(head):  # only gzip files have no tail
         raise LayerRefused(path.name, "it is an archive or a compressed file", "unpack it and import the file in it")
-    known = "; ".join(f"{one.name}: {one.title}" for one in formats().values())
+    known = "; ".join(f"{format.name}: {format.title}" for format in formats().values())
     remedy = f"name its format (--format), or import one of these: {known}"
     raise LayerRefused(path.name, "its format is unknown", remedy)
 

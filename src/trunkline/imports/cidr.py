@@ -53,30 +53,44 @@ def read_cidr(path: Path, options: ImportOptions, progress: Progress) -> Iterato
         raise LayerRefused(path.name, str(error)) from error
     rows = _Rows(default)
     header = _header(path)
-    read = read_lines(path, progress, lambda line: [] if header and line.strip() == header else rows.of_line(line))
-    yield from chain.from_iterable(read)
+
+    def read_line(line: str) -> list[Row]:
+        if header and line.strip() == header:
+            return []
+        return rows.of_line(line)
+
+    yield from chain.from_iterable(read_lines(path, progress, read_line))
     options.notices.extend(rows.notices())
 
 
 def looks_like_cidr(head: bytes, tail: bytes) -> bool:
     """Whether the first line with a network has only networks, possibly invalid ones, and at most a line code."""
+    line = first_line(head, _LIKE_NETWORK.search)
     try:
-        words = _with_line_last(ListSyntax().words(first_line(head, _LIKE_NETWORK.search)))
+        words = _with_line_last(ListSyntax().words(line))
     except ValueError:  # an excluded network, which `read_cidr` reports
         return True
     if len(words) == 2 or (words and find_line(words[-1])):  # tables of countries have other codes
         words.pop()
-    return bool(words) and is_network(words[0]) and ("/" in words[0] or all(map(is_network, words)))
+    if not words or not is_network(words[0]):
+        return False
+    return "/" in words[0] or all(map(is_network, words))
 
 
 def _with_line_last(words: list[str]) -> list[str]:
-    """In some tables the line stands before its networks."""
-    return [*words[1:], words[0]] if len(words) > 1 and not is_network(words[0]) and find_line(words[0]) else words
+    """Moves the line code to the end: in some tables it stands before its networks."""
+    if len(words) < 2:
+        return words
+    first, *others = words
+    if not is_network(first) and find_line(first):
+        return [*others, first]
+    return words
 
 
 def _header(path: Path) -> str | None:
     """The header of a table; None if the first line has a network or begins a list."""
-    line = first_line(sample(path)[0])
+    head, _ = sample(path)
+    line = first_line(head)
     return None if _IN_NETWORK.search(line) or _NAMED_LIST.match(line) else line
 
 
@@ -95,16 +109,18 @@ class _Rows:
     def __init__(self, default: Facts) -> None:
         self._default = default
         self._syntax = ListSyntax()
-        self._corrected = 0
-        self._first = ""
-        self._ranges = 0
+        self._host_bits_count = 0
+        self._host_bits_example = ""
+        self._range_count = 0
 
     def of_line(self, line: str) -> list[Row]:
         """The networks in a line, with what the line says about them."""
         words = _with_line_last(self._syntax.words(line))
         if not words:
             return []
-        code = words.pop() if len(words) > 1 and not is_network(words[-1]) else ""
+        code = ""
+        if len(words) > 1 and not is_network(words[-1]):
+            code = words.pop()
         if not all(map(is_network, words[1:])):
             raise ValueError("this has more than a network and a line code")
         if code.isdecimal() and _is_prefix(words, code):
@@ -119,31 +135,37 @@ class _Rows:
 
     def notices(self) -> list[str]:
         """Notices for the operator."""
-        found = []
-        if self._corrected:
-            count = "1 network has" if self._corrected == 1 else f"{self._corrected:,} networks have"
-            found.append(f"{count} host bits set, such as {self._first}: the whole network was imported")
-        if self._ranges:
-            count = "1 row has" if self._ranges == 1 else f"{self._ranges:,} rows have"
-            found.append(f"{count} two addresses: everything from the first to the last one was imported")
-        return found
+        notices = []
+        if self._host_bits_count:
+            count = "1 network has" if self._host_bits_count == 1 else f"{self._host_bits_count:,} networks have"
+            notices.append(f"{count} host bits set, such as {self._host_bits_example}: the whole network was imported")
+        if self._range_count:
+            count = "1 row has" if self._range_count == 1 else f"{self._range_count:,} rows have"
+            notices.append(f"{count} two addresses: everything from the first to the last one was imported")
+        return notices
 
     def _networks(self, words: list[str]) -> list[tuple[int, int, int]]:
-        if len(words) == 2 and _MASK.fullmatch(words[1]):
-            return [parse_masked(*words)]
-        if len(words) == 2 and not _MORE_THAN_ADDRESS.search("".join(words)) and (":" in words[0]) == (":" in words[1]):
-            return [self._first_and_last(*words)]
-        return [self._network(one) for one in words]
+        if len(words) == 2:
+            first, second = words
+            if _MASK.fullmatch(second):
+                return [parse_masked(first, second)]
+            are_addresses = not _MORE_THAN_ADDRESS.search(first + second)
+            is_one_family = (":" in first) == (":" in second)
+            if are_addresses and is_one_family:
+                return [self._first_and_last(first, second)]
+        return [self._network(word) for word in words]
 
     def _first_and_last(self, first: str, last: str) -> tuple[int, int, int]:
         """Two addresses in a row can be the ends of a range, or two servers. They are a range if it consists of whole
         networks, or if another row had one."""
-        found = bits, low, high = parse_range(first, last)
-        host = (1 << (8 if bits == 32 else 64)) - 1
-        if high - low > 1 and not self._ranges and (low & host or ~high & host):
+        bits, low, high = parse_range(first, last)
+        host_bits = 8 if bits == 32 else 64
+        host_mask = (1 << host_bits) - 1
+        is_whole_networks = low & host_mask == 0 and high & host_mask == host_mask
+        if high - low > 1 and not self._range_count and not is_whole_networks:
             raise ValueError("write first-last if this is a range, or else each address in a row of its own")
-        self._ranges += 1
-        return found
+        self._range_count += 1
+        return bits, low, high
 
     def _network(self, text: str) -> tuple[int, int, int]:
         first, dash, last = text.partition("-")
@@ -154,10 +176,10 @@ class _Rows:
             return parse_masked(address, mask)
         try:
             return parse_network(text)
-        except HostBits as found:
-            self._corrected += 1
-            self._first = self._first or text
-            return found.network
+        except HostBits as error:
+            self._host_bits_count += 1
+            self._host_bits_example = self._host_bits_example or text
+            return error.network
 
 
 @lru_cache(maxsize=1 << 12)
@@ -178,37 +200,38 @@ def facts_of_line(code: str) -> Facts:
         raise ValueError(f"{code} is not a system line (networks of a custom line belong in its configuration){guess}")
     if code == DEFAULT:
         raise ValueError("default matches all clients: use another line")
-    below = next(one.code for one in catalogue().values() if one.parent == line.code)
-    raise ValueError(f"{code} combines narrower lines: use one of them, such as {below}, or create a custom line")
+    example = next(child.code for child in catalogue().values() if child.parent == line.code)
+    raise ValueError(f"{code} combines narrower lines: use one of them, such as {example}, or create a custom line")
 
 
 @cache
 def _facts_by_line() -> Mapping[str, Facts]:
-    """Line code → facts."""
-    found = {}
+    """The facts of each line that a network can be imported into, by code."""
+    facts = {}
     for code, line in catalogue().items():
         match line.category:
             case Category.ISP if line.parent == DEFAULT:
-                found[code] = Facts(carrier=code, evidence=code)
+                facts[code] = Facts(carrier=code, evidence=code)
             case Category.CLOUD:
-                found[code] = Facts(cloud=code, evidence=code)
+                facts[code] = Facts(cloud=code, evidence=code)
             case Category.SEARCH:
-                found[code] = Facts(search=code, evidence=code)
+                facts[code] = Facts(search=code, evidence=code)
     for row in read_rows("provinces.csv"):
         for stem in (*WITH_AREAS, *WITH_PROVINCES):
             carrier = "" if stem == "region" else stem
             code = f"cn_{stem}_{row['code']}"
-            found[code] = Facts(carrier, row["iso"], "CN", evidence=code)
-    for iso in ("CN", *(row["iso"] for row in read_rows("continents.csv"))):
+            facts[code] = Facts(carrier, row["iso"], "CN", evidence=code)
+    countries = [row["iso"] for row in read_rows("continents.csv")]
+    for iso in ("CN", *countries):
         code = country_line(iso)
-        found[code] = Facts(country=iso, evidence=code)
-    return found
+        facts[code] = Facts(country=iso, evidence=code)
+    return facts
 
 
-_GAP = re.compile(r"""[\s,;|"'{}=\u3001\u3002]+""")
+_SEPARATORS = re.compile(r"""[\s,;|"'{}=\u3001\u3002]+""")
 _COMMENT = re.compile(r"#|//|^\s*```|^\s*;|^\s*!(?!.*\d[.:])")
-_BLOCK = re.compile(r"/\*.*?\*/")
-_RANGE = re.compile(r"(?<=\S)\s+-\s+|\s*[~\u2013\u2014]\s*")
+_BLOCK_COMMENT = re.compile(r"/\*.*?\*/")
+_RANGE_DASH = re.compile(r"(?<=\S)\s+-\s+|\s*[~\u2013\u2014]\s*")
 _BULLET = re.compile(r"^\s*-\s+")
 _NETWORK = re.compile(r"[0-9a-fA-F]*[.:][0-9a-fA-F.:/-]*")
 
@@ -219,7 +242,7 @@ _NAMED_LIST = re.compile(
 )
 """The name of a list in a statement of a name server, firewall or router."""
 
-_FAMILY = re.compile(r"[-_]?(?:ip)?v?(?<!\d)[46]$")
+_FAMILY_SUFFIX = re.compile(r"[-_]?(?:ip)?v?(?<!\d)[46]$")
 """The end of a name by which lists of IPv4 and IPv6 networks differ."""
 
 _STATEMENTS = {
@@ -240,34 +263,37 @@ _EXCLUDING = {
 
 
 class ListSyntax:
-    """Reads one file, line by line."""
+    """Extracts the networks from the lines of one file, which may be the configuration of another program."""
 
     def __init__(self) -> None:
         self._in_comment = False
-        self._present = ""
-        self._list = ""
+        self._current_list = ""
+        self._list_with_networks = ""
 
     def words(self, line: str) -> list[str]:
         """The networks in a line, with a code after them if there is one. Raises ValueError if they are excluded."""
         if not line.isascii():
             line = normalize("NFKC", line)
-        line = _COMMENT.split(self._without_blocks(line), maxsplit=1)[0]
+        line = self._without_blocks(line)
+        line = _COMMENT.split(line, maxsplit=1)[0]
         if named := _NAMED_LIST.match(line):
-            self._present = named[1]
+            self._current_list = named[1]
         statement, brace, elements = line.rpartition("{")
-        found = _words_of_statement(_words(statement if brace else line))
         if brace:
-            found += _words(elements)
-        if any(map(is_network, found)):
+            words = _words_of_statement(_words(statement)) + _words(elements)
+        else:
+            words = _words_of_statement(_words(line))
+        if any(map(is_network, words)):
             self._refuse_another_list()
-        return found
+        return words
 
     def _refuse_another_list(self) -> None:
-        """Lists with networks in one file are usually of different carriers."""
-        name = self._present
-        if self._list and _FAMILY.sub("", name) != _FAMILY.sub("", self._list):
-            raise ValueError(f"this file has several lists, {self._list} and {name}: import each from its own file")
-        self._list = name
+        """Raises ValueError for a second list with networks: such lists are usually of different carriers."""
+        earlier = self._list_with_networks
+        current = self._current_list
+        if earlier and _FAMILY_SUFFIX.sub("", current) != _FAMILY_SUFFIX.sub("", earlier):
+            raise ValueError(f"this file has several lists, {earlier} and {current}: import each from its own file")
+        self._list_with_networks = current
 
     def _without_blocks(self, line: str) -> str:
         """The line without comments between /* and */, which may have begun in an earlier one."""
@@ -276,29 +302,37 @@ class ListSyntax:
             self._in_comment = not end
         if "/*" not in line:
             return line
-        line, begin, _ = _BLOCK.sub(" ", line).partition("/*")
+        line, begin, _ = _BLOCK_COMMENT.sub(" ", line).partition("/*")
         self._in_comment = bool(begin)
         return line
 
 
 def is_network(word: str) -> bool:
-    """Whether it has the form of a network, an address or a range, possibly an invalid one."""
+    """Whether a word has the form of a network, an address or a range, possibly an invalid one."""
     return _NETWORK.fullmatch(word) is not None
 
 
 def _words(text: str) -> list[str]:
-    text = _RANGE.sub("-", _BULLET.sub("", text)).replace("!", " ! ")
-    return [plain for word in _GAP.split(text) if (plain := word.strip("[]()"))]
+    text = _BULLET.sub("", text)
+    text = _RANGE_DASH.sub("-", text)
+    text = text.replace("!", " ! ")
+    words = [word.strip("[]()") for word in _SEPARATORS.split(text)]
+    return [word for word in words if word]
 
 
 def _words_of_statement(words: list[str]) -> list[str]:
     """Only the networks, if the first word begins a statement; the number of an entry may stand before it."""
+    if not words:
+        return []
     lower = [word.lower() for word in words]
     networks = [word for word in words if is_network(word)]
-    if networks and not _EXCLUDING.isdisjoint(lower[: words.index(networks[0])]):
-        raise ValueError("only networks that belong to the list can be imported: remove this row")
-    is_statement = not _STATEMENTS.isdisjoint(lower[:2] if lower[:1] and lower[0].isdecimal() else lower[:1])
-    return networks if is_statement or (lower[:1] and lower[0] in _EXCLUDING) else words
+    if networks:
+        before_networks = lower[: words.index(networks[0])]
+        if not _EXCLUDING.isdisjoint(before_networks):
+            raise ValueError("only networks that belong to the list can be imported: remove this row")
+    keywords = lower[:2] if lower[0].isdecimal() else lower[:1]
+    is_statement = not _STATEMENTS.isdisjoint(keywords) or lower[0] in _EXCLUDING
+    return networks if is_statement else words
 
 
 FORMAT = Format("cidr", "networks of one line, or each with a line's code", looks_like_cidr, read_cidr)

@@ -29,14 +29,14 @@ from trunkline.imports.names import SEPARATE_REGIONS, country_code, owner_facts,
 from trunkline.lines.layer import Facts, Row, merge_adjacent
 
 _HEADER = struct.Struct("<HHIIIHH")
-_TEXTS = 256 + 256 * 256 * 8
+_TEXTS_OFFSET = 256 + 256 * 256 * 8
 """Offset of the first text."""
 
 _ENTRIES = {32: struct.Struct("<IIHI"), 128: struct.Struct("<16s16sHI")}
-_MAX_TEXT = 2048
-"""Bytes of a text."""
+_MAX_TEXT_BYTES = 2048
+"""The maximum length of the text of a range."""
 
-_AT_ONCE = 1 << 15
+_ENTRIES_PER_READ = 1 << 15
 
 
 def read_xdb(path: Path, options: ImportOptions, progress: Progress) -> Iterator[Row]:
@@ -63,12 +63,14 @@ def _entries(content: mmap | bytes) -> tuple[int, int, int]:
     """(bits, offset of the first entry, end of the last entry) from the header."""
     if len(content) < _HEADER.size:
         raise ValueError("its header is incomplete")
-    version, _policy, _made, first, last, family, _width = _HEADER.unpack_from(content)
-    bits = {4: 32, 6: 128}.get(4 if version == 2 else family)
+    version, _policy, _built_at, first, last, family, _width = _HEADER.unpack_from(content)
+    if version == 2:
+        family = 4
+    bits = {4: 32, 6: 128}.get(family)
     if version not in (2, 3) or bits is None:
         raise ValueError("its version is unknown")
     size = _ENTRIES[bits].size
-    if first < _TEXTS or last < first or (last - first) % size:
+    if first < _TEXTS_OFFSET or last < first or (last - first) % size:
         raise ValueError("its header has invalid offsets")
     return bits, first, last + size
 
@@ -91,9 +93,9 @@ def _rows(content: mmap, progress: Progress) -> Iterator[Row]:
 def _ranges(content: mmap, bits: int, begin: int, end: int, progress: Progress) -> Iterator[tuple[int, int, int, int]]:
     """(first address, last address, length of the text, offset of the text) of each entry."""
     entry = _ENTRIES[bits]
-    for at in range(begin, end, _AT_ONCE * entry.size):
-        progress(at, len(content))
-        part = content[at : min(end, at + _AT_ONCE * entry.size)]
+    for position in range(begin, end, _ENTRIES_PER_READ * entry.size):
+        progress(position, len(content))
+        part = content[position : min(end, position + _ENTRIES_PER_READ * entry.size)]
         for first, last, length, offset in entry.iter_unpack(part):
             if bits == 32:
                 yield first, last, length, offset
@@ -102,7 +104,7 @@ def _ranges(content: mmap, bits: int, begin: int, end: int, progress: Progress) 
 
 
 def _facts_at(content: mmap, offset: int, length: int) -> Facts:
-    if length > _MAX_TEXT or offset + length > len(content):
+    if length > _MAX_TEXT_BYTES or offset + length > len(content):
         raise ValueError("it has an invalid text offset")
     return facts_of_region(content[offset : offset + length].decode())
 
@@ -110,7 +112,8 @@ def _facts_at(content: mmap, offset: int, length: int) -> Facts:
 def xdb_built_at(path: Path) -> float:
     """The time in the header."""
     with path.open("rb") as file:
-        return float(_HEADER.unpack(file.read(_HEADER.size))[2])
+        _version, _policy, built_at, *_ = _HEADER.unpack(file.read(_HEADER.size))
+    return float(built_at)
 
 
 FORMAT = Format("xdb", "ip2region, *.xdb", looks_like_xdb, read_xdb, xdb_built_at)
@@ -121,29 +124,34 @@ def facts_of_region(text: str) -> Facts:
 
     `evidence` has only the fields that were used, so that there are few different facts.
     """
-    return _facts(*_split(["" if field == "0" else field.strip() for field in text.split("|")]))
+    fields = ["" if field == "0" else field.strip() for field in text.split("|")]
+    return _facts(*_split(fields))
 
 
 def _split(fields: list[str]) -> tuple[str, str, str, str]:
     """(country, country code, province, owner), each "" if unknown."""
-    country, second, third, fourth, fifth = (*fields, "", "", "", "", "")[:5]
-    if len(fields) < 5:
+    padded = [*fields, "", "", "", ""]
+    country, second, third, fourth, fifth = padded[:5]
+    if len(fields) < 5:  # the layout of 2025
         return country, "", second, fourth
-    code = _code(country, fifth)
-    return (country, code, second, fourth) if code else (country, "", third, fifth)
+    if code := _code(country, fifth):  # the layout since 2026
+        return country, code, second, fourth
+    return country, "", third, fifth
 
 
 def _code(country: str, last: str) -> str:
     """The last field if it is the country code. It can also be an owner with two letters, such as BT in Britain."""
     code = country_code(last) if len(last) == 2 and last.isascii() else ""
-    named = country_code(country)
-    return code if named in ("", code) or (named == "CN" and code in SEPARATE_REGIONS) else ""
+    code_of_name = country_code(country)
+    is_separate_region = code_of_name == "CN" and code in SEPARATE_REGIONS
+    return code if code_of_name in ("", code) or is_separate_region else ""
 
 
 @lru_cache(maxsize=1 << 16)
 def _facts(country: str, code: str, province: str, owner: str) -> Facts:
-    where, part = region_codes(code or country, province)
-    whose = owner_facts(owner, where)
-    used = (country, province if part or where in SEPARATE_REGIONS else "", whose.evidence)
-    evidence = "|".join(word for word in used if word) if where else ""
-    return Facts(whose.carrier, part, where, whose.cloud, evidence=evidence)
+    country_iso, province_iso = region_codes(code or country, province)
+    network = owner_facts(owner, country_iso)
+    uses_province = province_iso or country_iso in SEPARATE_REGIONS
+    used_fields = (country, province if uses_province else "", network.evidence)
+    evidence = "|".join(filter(None, used_fields)) if country_iso else ""
+    return Facts(network.carrier, province_iso, country_iso, network.cloud, evidence=evidence)

@@ -17,21 +17,21 @@ from trunkline.imports.names import network_facts, region_codes
 from trunkline.imports.text import parse_numbers, parse_range, text_format
 from trunkline.lines.layer import Facts, Row
 
-_DB_IP_CITY = 6
+_DB_IP_CITY_FIELDS = 6
 """Fields after the addresses in the city database of DB-IP."""
 
 
 def _row(text: str) -> Row | None:
-    """Addresses can be text or integers (files named -num)."""
-    first, _, more = text.partition(",")
-    last, _, rest = more.partition(",")
+    """Parses a row. Its addresses can be text or integers (files named -num)."""
+    first, _, after_first = text.partition(",")
+    last, _, rest = after_first.partition(",")
     if not rest:
         raise ValueError("this row has fewer than three fields")
     first = first.strip('" ')
     last = last.strip('" ')
-    range_of = parse_numbers(first, last) if first.isdecimal() else parse_range(first, last)
+    address_range = parse_numbers(first, last) if first.isdecimal() else parse_range(first, last)
     facts = _facts(rest)
-    return (*range_of, facts) if facts else None
+    return (*address_range, facts) if facts else None
 
 
 @lru_cache(maxsize=1 << 18)
@@ -39,9 +39,10 @@ def _facts(rest: str) -> Facts | None:
     fields = _fields(rest)
     if fields[0].strip().removeprefix("AS").isdecimal():
         return network_facts(fields[0], "", "")
-    if len(fields) == _DB_IP_CITY:
+    if len(fields) == _DB_IP_CITY_FIELDS:
         fields = fields[1:]
-    country, province = region_codes(fields[0], fields[1] if len(fields) > 1 else "")
+    province_name = fields[1] if len(fields) > 1 else ""
+    country, province = region_codes(fields[0], province_name)
     return Facts(country=country, province=province) if country else None
 
 

@@ -18,8 +18,8 @@ def _row(text: str) -> Row | None:
 
 def _parts(text: str) -> tuple[int, int, int, str]:
     """(bits, first, last, the rest of the row)."""
-    first, _, more = text.partition("\t")
-    last, _, rest = more.partition("\t")
+    first, _, after_first = text.partition("\t")
+    last, _, rest = after_first.partition("\t")
     if rest.count("\t") < 2:
         raise ValueError("this row does not have five fields separated by tabs")
     return *parse_range(first, last), rest
@@ -28,7 +28,8 @@ def _parts(text: str) -> tuple[int, int, int, str]:
 @lru_cache(maxsize=1 << 18)
 def _facts(rest: str) -> Facts | None:
     asn, country, _name = rest.split("\t", 2)
-    return network_facts(asn, "", country_code(country)) if asn.strip("0 ") else None
+    is_announced = asn.strip("0 ")
+    return network_facts(asn, "", country_code(country)) if is_announced else None
 
 
 FORMAT = text_format("iptoasn", "iptoasn.com, ip2asn-*.tsv", _row, _parts)

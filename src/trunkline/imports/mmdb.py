@@ -44,14 +44,14 @@ def read_mmdb(path: Path, options: ImportOptions, progress: Progress) -> Iterato
         with path.open("rb") as file, mmap(file.fileno(), 0, access=ACCESS_READ) as content:
             tree = _tree(path, content)
             records = _Records(tree, cities=options.cities)
-            rows = ((bits, first, last, records.facts(where)) for bits, first, last, where in leaves(tree, progress))
+            rows = ((bits, first, last, records.facts(offset)) for bits, first, last, offset in leaves(tree, progress))
             yield from merge_adjacent(rows)
             if records.unused_fields:
                 raise ValueError(f"its records have no carriers or countries, only {records.unused_fields}")
             progress(len(content), len(content))
     except (InvalidDatabaseError, ValueError) as error:
-        why = str(error).replace(str(path), path.name)
-        raise LayerRefused(path.name, f"it is damaged, or not an mmdb file: {why}") from error
+        reason = str(error).replace(str(path), path.name)
+        raise LayerRefused(path.name, f"it is damaged, or not an mmdb file: {reason}") from error
 
 
 def looks_like_mmdb(head: bytes, tail: bytes) -> bool:
@@ -83,25 +83,25 @@ class _Records:
         self._has_facts = False
         self.unused_fields = ""
 
-    def facts(self, where: int) -> Facts:
+    def facts(self, offset: int) -> Facts:
         """The facts in the record at this offset."""
-        facts = self._facts.get(where)
+        facts = self._facts.get(offset)
         if facts is None:
-            if where < self._begin or len(self._facts) == _MAX_RECORDS:
+            if offset < self._begin or len(self._facts) == _MAX_RECORDS:
                 raise ValueError("it has invalid record offsets, or too many records")
-            facts = self._facts[where] = self._read(where)
+            facts = self._facts[offset] = self._read(offset)
         return facts
 
-    def _read(self, where: int) -> Facts:
+    def _read(self, offset: int) -> Facts:
         try:
-            record, _ = self._decoder.decode(where)
+            record, _ = self._decoder.decode(offset)
         except TypeError as error:
             raise ValueError("it has an invalid record") from error
-        if not isinstance(record, dict) or _size(record) > _MAX_VALUES:
+        if not isinstance(record, dict) or _count_values(record) > _MAX_VALUES:
             raise ValueError("it has a record without fields, or with too many")
         facts = facts_of_record(record)
         if self._cities and facts.province:
-            city = _inner(_inner(record.get("city"), "names"), "en")
+            city = _get(record, "city", "names", "en")
             facts = replace(facts, evidence=_text(city))
         self._has_facts = self._has_facts or facts != NO_FACTS
         self.unused_fields = "" if self._has_facts else printable(", ".join(map(str, record)))
@@ -111,34 +111,41 @@ class _Records:
 def facts_of_record(record: Mapping[str, Any]) -> Facts:
     """The facts in the known fields of a record; raises ValueError for an invalid AS number."""
     asn = record.get("autonomous_system_number", record.get("asn"))
-    country = record.get("country")
-    parts = record.get("subdivisions")
-    part = parts[0] if isinstance(parts, list) and parts else record
-    where = record.get("country_code") or _inner(country, "iso_code") or country
-    province = _inner(part, "iso_code") or _inner(_inner(part, "names"), "en") or _inner(part, "state1")
-    return _facts(_text(asn), _text(record.get("isp")), _text(where), _text(province))
+    country = record.get("country_code") or _get(record, "country", "iso_code") or record.get("country")
+    subdivisions = record.get("subdivisions")
+    region = subdivisions[0] if isinstance(subdivisions, list) and subdivisions else record
+    province = _get(region, "iso_code") or _get(region, "names", "en") or _get(region, "state1")
+    return _facts(_text(asn), _text(record.get("isp")), _text(country), _text(province))
 
 
 @lru_cache(maxsize=1 << 16)
 def _facts(asn: str, owner: str, country: str, province: str) -> Facts:
-    where, part = region_codes(country, province)
-    facts = network_facts(asn, owner, where) or NO_FACTS
-    return replace(facts, province=part) if part else facts
+    country_iso, province_iso = region_codes(country, province)
+    facts = network_facts(asn, owner, country_iso) or NO_FACTS
+    return replace(facts, province=province_iso) if province_iso else facts
 
 
-def _inner(value: Any, name: str) -> Any:
-    return value.get(name) if isinstance(value, dict) else None
+def _get(value: Any, *path: str) -> Any:
+    """The value at a path of field names in nested records; None if there is none."""
+    for name in path:
+        if not isinstance(value, dict):
+            return None
+        value = value.get(name)
+    return value
 
 
 def _text(value: Any) -> str:
     return str(value) if isinstance(value, (str, int)) else ""
 
 
-def _size(record: Any) -> int:
+def _count_values(record: Any) -> int:
     """The number of values, including nested ones."""
     values = [record]
-    for value in values:
-        values += value.values() if isinstance(value, dict) else value if isinstance(value, list) else ()
+    for value in values:  # the list grows in the loop
+        if isinstance(value, dict):
+            values.extend(value.values())
+        elif isinstance(value, list):
+            values.extend(value)
     return len(values)
 
 
@@ -169,14 +176,15 @@ class Tree:
     record_size: int
 
     def __post_init__(self) -> None:
-        if self.bits not in (32, 128) or self.record_size not in _SPLIT or not 0 < self.nodes <= _MAX_NODES:
+        is_supported = self.bits in (32, 128) and self.record_size in _SPLIT and 0 < self.nodes <= _MAX_NODES
+        if not is_supported:
             raise ValueError("its metadata describe an unsupported tree")
         if self.size + SEPARATOR > len(self.content):
             raise ValueError("it is incomplete")
 
     @property
     def size(self) -> int:
-        """In bytes."""
+        """The size of the tree in bytes."""
         return self.nodes * self.record_size // 4
 
 
@@ -187,31 +195,33 @@ def leaves(tree: Tree, progress: Progress) -> Iterator[tuple[int, int, int, int]
     """
     content = tree.content
     nodes = tree.nodes
-    width = tree.record_size // 4
+    node_size = tree.record_size // 4
     split = _SPLIT[tree.record_size]
-    data = tree.size - nodes
+    record_to_offset = tree.size - nodes
     visited = 0
     pending = [(0, 0, tree.bits)]  # (record, first address, number of host bits), the next one last
     while pending:
-        record, first, free = pending.pop()
-        if (first, free) in _IPV4_ALIASES:
+        record, first, host_bits = pending.pop()
+        if (first, host_bits) in _IPV4_ALIASES:
             continue
         if record < nodes:
             visited += 1
-            if visited > nodes or not free:
+            if visited > nodes or not host_bits:
                 raise ValueError("its search tree has loops")
             if visited % _PROGRESS_STEP == 0:
-                progress(visited * width, len(content))
-            at = record * width
-            free = free - 1
-            left, right = split(int.from_bytes(content[at : at + width], "big"))
+                progress(visited * node_size, len(content))
+            offset = record * node_size
+            host_bits -= 1
+            left, right = split(int.from_bytes(content[offset : offset + node_size], "big"))
             if right != nodes:
-                pending.append((right, first | 1 << free, free))
+                pending.append((right, first | 1 << host_bits, host_bits))
             if left != nodes:
-                pending.append((left, first, free))
+                pending.append((left, first, host_bits))
         else:
-            bits = 32 if free <= 32 and not first >> 32 else tree.bits
-            yield bits, first, first + (1 << free) - 1, record + data
+            is_ipv4 = host_bits <= 32 and first >> 32 == 0
+            bits = 32 if is_ipv4 else tree.bits
+            last = first + (1 << host_bits) - 1
+            yield bits, first, last, record + record_to_offset
 
 
 _SPLIT: Mapping[int, Callable[[int], tuple[int, int]]] = {

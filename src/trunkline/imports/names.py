@@ -11,7 +11,7 @@ from trunkline.lines.catalogue import Category, catalogue, read_rows
 from trunkline.lines.embedded import listed_networks
 from trunkline.lines.layer import NO_CARRIER, NO_FACTS, Facts
 
-_HERE = "trunkline.imports"
+_PACKAGE = "trunkline.imports"
 _CHINA = {"iso": "CN", "name": "China", "zh": "中国"}
 
 
@@ -21,7 +21,7 @@ def network_facts(asn: str, owner: str, country: str) -> Facts | None:
     The curated list takes precedence over the name (`owner_facts`). A network with an AS number that neither of them
     knows as a carrier has NO_CARRIER. Returns None if there are no facts; raises ValueError for an invalid AS number.
     """
-    number = _number(asn)
+    number = _parse_asn(asn)
     listed = listed_networks().get(number)
     facts = listed or owner_facts(owner, country)
     if number and not facts.carrier:
@@ -37,16 +37,22 @@ def owner_facts(owner: str, country: str) -> Facts:
     Without the country CMPak, CenturyLink and 中华电信 would match too. And nine tenths of the networks abroad that
     ip2region assigns to Alibaba belong to others.
     """
-    line = next((line for line, pattern in _patterns() if pattern.search(owner)), "") if country == "CN" else ""
+    if country != "CN":
+        return NO_FACTS
+    line = next((line for line, pattern in _patterns() if pattern.search(owner)), "")
     if not line:
         return NO_FACTS
     is_cloud = catalogue()[line].category is Category.CLOUD
     return Facts(cloud=line, evidence=owner) if is_cloud else Facts(carrier=line, evidence=owner)
 
 
-def _number(asn: str) -> str:
+def _parse_asn(asn: str) -> str:
+    """The digits of an AS number; empty for none or 0. Raises ValueError for other text."""
     number = asn.strip().upper().removeprefix("AS").lstrip("0")
-    if number and not (number.isascii() and number.isdecimal() and len(number) <= 10 and int(number) < 1 << 32):
+    if not number:
+        return ""
+    is_digits = number.isascii() and number.isdecimal() and len(number) <= 10
+    if not is_digits or int(number) >= 1 << 32:
         raise ValueError("this is not an AS number")
     return number
 
@@ -54,11 +60,11 @@ def _number(asn: str) -> str:
 @cache
 def _patterns() -> Sequence[tuple[str, re.Pattern[str]]]:
     """(line, pattern for names of owners); the first match counts."""
-    return [(row["line"], re.compile(row["pattern"], re.IGNORECASE)) for row in read_rows("owners.csv", _HERE)]
+    return [(row["line"], re.compile(row["pattern"], re.IGNORECASE)) for row in read_rows("owners.csv", _PACKAGE)]
 
 
 SEPARATE_REGIONS = ("HK", "MO", "TW")
-"""Codes that are provinces in some databases, but have country lines here."""
+"""Codes that are provinces in some databases, but have country lines in the catalogue."""
 
 _SUFFIX = re.compile(
     r"(省|市|(壮族|回族|维吾尔)?自治区|特别行政区"
@@ -77,8 +83,10 @@ def region_codes(country: str, province: str) -> tuple[str, str]:
     code = country_code(country)
     if code != "CN":
         return code, ""
-    found = province_code(province)
-    return (found, "") if found in SEPARATE_REGIONS else (code, found)
+    region = province_code(province)
+    if region in SEPARATE_REGIONS:
+        return region, ""
+    return code, region
 
 
 def country_code(text: str) -> str:
@@ -89,13 +97,16 @@ def country_code(text: str) -> str:
 def province_code(text: str) -> str:
     """The ISO 3166-2:CN code of a province, given by code or name, with or without 省 or 自治区; "" if unknown."""
     name = text.strip().casefold()
-    return _codes("province").get(name) or _codes("province").get(_SUFFIX.sub("", name), "")
+    codes = _codes("province")
+    return codes.get(name) or codes.get(_SUFFIX.sub("", name), "")
 
 
 @cache
 def _codes(kind: str) -> Mapping[str, str]:
     """The code of each country or province, by all its spellings in lower case."""
     rows = [*read_rows("provinces.csv")] if kind == "province" else [_CHINA, *read_rows("continents.csv")]
-    known = {row[column].casefold(): row["iso"] for row in rows for column in ("iso", "name", "zh")}
-    others = (row for row in read_rows("places.csv", _HERE) if row["kind"] == kind)
-    return known | {row["text"].casefold(): row["iso"] for row in others}
+    codes = {row[column].casefold(): row["iso"] for row in rows for column in ("iso", "name", "zh")}
+    for row in read_rows("places.csv", _PACKAGE):
+        if row["kind"] == kind:
+            codes[row["text"].casefold()] = row["iso"]
+    return codes

@@ -22,28 +22,30 @@ from trunkline.lines.layer import Row
 
 T = TypeVar("T")
 
-HEAD = 4096
+ENCODING_SAMPLE_BYTES = 4096
 """Bytes that are examined to detect the encoding."""
 
-SAMPLE = 1 << 16
+FORMAT_SAMPLE_BYTES = 1 << 16
 """Bytes at each end of a file that are examined to detect its format."""
 
-MAX_LINE = 1 << 16
+MAX_LINE_BYTES = 1 << 16
 MAX_SIZE = 4 << 30
 """Bytes of a text after decompression."""
 
 MAX_LINES = 2 * MAX_ROWS
 """Limit for all lines, including comments and empty ones."""
 
-_GZIP = b"\x1f\x8b"
+_GZIP_MAGIC = b"\x1f\x8b"
 
 _PROGRESS_STEP = 1 << 16
-_DAMAGED = (EOFError, zlib.error)
+_GZIP_ERRORS = (EOFError, zlib.error)
 
 
 def text_format(name: str, title: str, read_row: Callable[[str], Row | None], is_row: Callable[[str], Any]) -> Format:
-    """A format with a row in each line that is not empty. A file has it if its first line `is_row`. Both functions
-    raise ValueError for other lines."""
+    """A format with a row in each line that is not empty.
+
+    `is_row` tests the first line of a file to detect the format. Both functions raise ValueError for invalid lines.
+    """
 
     def looks_like(head: bytes, tail: bytes) -> bool:
         try:
@@ -62,20 +64,22 @@ def sample(path: Path) -> tuple[bytes, bytes]:
     ones."""
     try:
         with _opened(path) as (file, content):
-            head = content.read(SAMPLE)
+            head = content.read(FORMAT_SAMPLE_BYTES)
             if content is not file:
                 return head, b""
-            file.seek(max(0, path.stat().st_size - SAMPLE))
-            return head, file.read(SAMPLE)
-    except (OSError, *_DAMAGED) as error:
+            file.seek(max(0, path.stat().st_size - FORMAT_SAMPLE_BYTES))
+            return head, file.read(FORMAT_SAMPLE_BYTES)
+    except (OSError, *_GZIP_ERRORS) as error:
         raise LayerRefused(path.name, f"it cannot be read: {_reason(error)}") from error
 
 
 def first_line(head: bytes, is_data: Callable[[str], object] = bool) -> str:
     """The first line of data that is neither empty nor a comment; "" if there is none, or if it is not text."""
-    lines = map(str.strip, decode_text(head).split("\n"))
-    found = next((line for line in lines if line and not line.startswith("#") and is_data(line)), "")
-    return "" if SURROGATE.search(found) else found
+    for line in decode_text(head).split("\n"):
+        line = line.strip()
+        if line and not line.startswith("#") and is_data(line):
+            return "" if SURROGATE.search(line) else line
+    return ""
 
 
 def read_lines(path: Path, progress: Progress, read_line: Callable[[str], T | None]) -> Iterator[T]:
@@ -93,43 +97,46 @@ def read_lines(path: Path, progress: Progress, read_line: Callable[[str], T | No
 def printable(text: str) -> str:
     """Text of a file for a message: short, and with printable characters only."""
     short = text.strip()
-    short = short if len(short) <= 60 else short[:59] + "…"
+    if len(short) > 60:
+        short = short[:59] + "…"
     return "".join(character if character.isprintable() else "�" for character in short)
 
 
 def _numbered(path: Path, progress: Progress) -> Iterator[tuple[int, str]]:
-    """(line number from 1, line without its end)"""
+    """Each line of a file, without its line end, and with its number from 1."""
     size = path.stat().st_size
-    number = unpacked = 0
+    number = total_length = 0
     with _opened(path) as (file, content):
         try:
-            encoding = encoding_of(content.peek(HEAD)[:HEAD])
+            encoding = encoding_of(content.peek(ENCODING_SAMPLE_BYTES)[:ENCODING_SAMPLE_BYTES])
             errors = "surrogateescape" if encoding == "utf-8" else "replace"
             text = TextIOWrapper(content, encoding, errors)
-            while line := text.readline(MAX_LINE):
+            while line := text.readline(MAX_LINE_BYTES):
                 number += 1
-                unpacked += len(line)
-                if limit := _exceeded_limit(number, len(line), unpacked):
+                total_length += len(line)
+                if limit := _exceeded_limit(number, len(line), total_length):
                     raise LayerRefused(f"{path.name}:{number}", limit, "import a smaller file")
-                yield number, line.rstrip("\n") if line.isascii() else _decoded(line)
+                decoded = line if line.isascii() else _decoded(line)
+                yield number, decoded.rstrip("\n")
                 if number % _PROGRESS_STEP == 0:
                     progress(file.tell(), size)
-        except (OSError, *_DAMAGED) as error:
+        except (OSError, *_GZIP_ERRORS) as error:
             raise LayerRefused(f"{path.name}:{number + 1}", f"it cannot be read further: {_reason(error)}") from error
     progress(size, size)
 
 
 def _decoded(line: str) -> str:
     """Removes byte-order marks, and decodes a line that is not UTF-8."""
-    is_utf8 = not SURROGATE.search(line)
-    return (normalize_lines(line) if is_utf8 else decode_text(line.encode(errors="surrogateescape"))).rstrip("\n")
+    if SURROGATE.search(line):
+        return decode_text(line.encode(errors="surrogateescape"))
+    return normalize_lines(line)
 
 
 @contextmanager
 def _opened(path: Path) -> Iterator[tuple[BufferedReader, BufferedReader[Any]]]:
     """The file, and a reader for its decompressed content; both are the same for an uncompressed file."""
     with path.open("rb") as file:
-        packed = file.read(2) == _GZIP
+        packed = file.read(2) == _GZIP_MAGIC
         file.seek(0)
         if not packed:
             yield file, file
@@ -138,19 +145,22 @@ def _opened(path: Path) -> Iterator[tuple[BufferedReader, BufferedReader[Any]]]:
             yield file, content
 
 
-def _exceeded_limit(number: int, length: int, unpacked: int) -> str:
-    if length == MAX_LINE:
-        return f"a line of {MAX_LINE:,} bytes or more"
+def _exceeded_limit(number: int, length: int, total_length: int) -> str:
+    """The limit that a file exceeds with this line, in words; empty if there is none."""
+    if length == MAX_LINE_BYTES:
+        return f"a line of {MAX_LINE_BYTES:,} bytes or more"
     if number > MAX_LINES:
         return f"more than {MAX_LINES:,} lines"
-    return f"more than {MAX_SIZE >> 30} GiB of text" if unpacked > MAX_SIZE else ""
+    return f"more than {MAX_SIZE >> 30} GiB of text" if total_length > MAX_SIZE else ""
 
 
 def _reason(error: Exception) -> str:
-    return (isinstance(error, OSError) and error.strerror) or str(error)
+    if isinstance(error, OSError) and error.strerror:
+        return error.strerror
+    return str(error)
 
 
-_MAPPED = 0xFFFF << 32
+_IPV4_MAPPED = 0xFFFF << 32
 _V4_LAST = (1 << 32) - 1
 
 
@@ -176,22 +186,30 @@ def parse_network(text: str) -> tuple[int, int, int]:
     """(bits, first, last) of a CIDR prefix or a single address; raises HostBits or another ValueError."""
     address, slash, length = text.partition("/")
     bits, first = parse_address(address)
-    if slash and not (length.isascii() and length.isdecimal() and len(length) <= 3 and int(length) <= bits):
-        raise ValueError(f"the prefix length is not a number from 0 to {bits}")
-    host = (1 << bits - int(length)) - 1 if slash else 0
-    if first & host:
-        raise HostBits(normalize_range(bits, first & ~host, first | host))
-    return normalize_range(bits, first, first | host)
+    host_mask = 0
+    if slash:
+        if not _is_digits(length) or len(length) > 3 or int(length) > bits:
+            raise ValueError(f"the prefix length is not a number from 0 to {bits}")
+        host_mask = (1 << (bits - int(length))) - 1
+    if first & host_mask:
+        raise HostBits(normalize_range(bits, first & ~host_mask, first | host_mask))
+    return normalize_range(bits, first, first | host_mask)
+
+
+def _is_digits(text: str) -> bool:
+    return text.isascii() and text.isdecimal()
 
 
 def parse_masked(address: str, mask: str) -> tuple[int, int, int]:
     """(bits, first, last) of an IPv4 network with a netmask 255.255.255.0 or a wildcard mask 0.0.0.255."""
     bits, first = parse_address(address)
-    mask_bits, ones = parse_address(mask)
-    host = ones if ones < 1 << 31 else ones ^ _V4_LAST
-    if bits != 32 or mask_bits != 32 or host & (host + 1):
+    mask_bits, mask_number = parse_address(mask)
+    is_wildcard = mask_number < 1 << 31
+    host_mask = mask_number if is_wildcard else mask_number ^ _V4_LAST
+    has_gaps = host_mask & (host_mask + 1)
+    if bits != 32 or mask_bits != 32 or has_gaps:
         raise ValueError(f"{mask} is not a valid IPv4 netmask")
-    return 32, first & ~host, first | host
+    return 32, first & ~host_mask, first | host_mask
 
 
 def parse_range(first_text: str, last_text: str) -> tuple[int, int, int]:
@@ -205,7 +223,7 @@ def parse_range(first_text: str, last_text: str) -> tuple[int, int, int]:
 
 def parse_numbers(first_text: str, last_text: str) -> tuple[int, int, int]:
     """(bits, first, last) of addresses written as integers; numbers below 2**32 are IPv4."""
-    if not (first_text.isascii() and first_text.isdecimal() and last_text.isascii() and last_text.isdecimal()):
+    if not (_is_digits(first_text) and _is_digits(last_text)):
         raise ValueError("these are not addresses")
     if max(len(first_text), len(last_text)) > 39:
         raise ValueError("this is not an address: the number is too large")
@@ -221,6 +239,6 @@ def normalize_range(bits: int, first: int, last: int) -> tuple[int, int, int]:
     """The range, as IPv4 if it is IPv4-mapped; raises ValueError if the last address is before the first."""
     if first > last:
         raise ValueError("its last address is before its first")
-    if bits == 128 and first >> 32 == 0xFFFF == last >> 32:
-        return 32, first - _MAPPED, last - _MAPPED
+    if bits == 128 and first >> 32 == 0xFFFF and last >> 32 == 0xFFFF:
+        return 32, first - _IPV4_MAPPED, last - _IPV4_MAPPED
     return bits, first, last
