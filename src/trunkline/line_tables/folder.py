@@ -1,4 +1,4 @@
-"""The folder of stored line tables, called generations, and the note of which one is in use.
+"""The folder of stored line tables, called generations, and the file that records which one is in use.
 
 lines/in_use.json     {"current": 7, "previous": 5, …}    0 is the embedded table; replaced atomically
 lines/waiting.json    {"number": 8, "since": 1767225600.0}    chosen, but other nodes use it first
@@ -26,7 +26,7 @@ EMBEDDED = 0
 @dataclass(frozen=True, slots=True)
 class InUse:
     """Numbers of generations. `previous` is None if there is no table for a rollback. `kept` are generations that are
-    never deleted automatically, because the note was damaged and they may have been in use."""
+    never deleted automatically, because `in_use.json` was damaged and they may have been in use."""
 
     current: int = EMBEDDED
     previous: int | None = None
@@ -35,7 +35,7 @@ class InUse:
 
 @dataclass(frozen=True, slots=True)
 class WaitingTable:
-    """The number of a generation that was chosen at that time (seconds since the epoch), and is not used here yet."""
+    """A generation that was chosen at `since` (seconds since the epoch), and that this node does not use yet."""
 
     number: int
     since: float
@@ -46,7 +46,7 @@ _WAITING = TypeAdapter(WaitingTable)
 
 
 class Folder:
-    """Reads and writes the folder."""
+    """Reads and writes the folder of generations."""
 
     def __init__(self, path: Path) -> None:
         self.path = path
@@ -61,8 +61,10 @@ class Folder:
         return self.path / str(number)
 
     def in_use(self) -> InUse:
-        """The generations in use; raises LineTableUnreadable if the note is damaged, or missing although there are
-        generations."""
+        """The generations in use.
+
+        Raises LineTableUnreadable if `in_use.json` is damaged, or is missing although there are generations.
+        """
         try:
             return read_json_file(self.path / "in_use.json", _IN_USE)
         except FileNotFoundError as error:
@@ -76,7 +78,8 @@ class Folder:
     def in_use_since(self) -> float:
         """When a table was chosen last, in seconds since the epoch; 0 if none ever was."""
         try:
-            return round((self.path / "in_use.json").stat().st_mtime, 3)  # as exact as it can be set
+            modified = (self.path / "in_use.json").stat().st_mtime
+            return round(modified, 3)  # as exact as it can be set
         except OSError:
             return 0.0
 
@@ -86,7 +89,7 @@ class Folder:
 
     @property
     def waiting(self) -> WaitingTable | None:
-        """The table that waits, if there is one; a damaged note counts as none, as other nodes still have the table."""
+        """The waiting table, or None. A damaged file counts as None, because other nodes still have the table."""
         try:
             return read_json_file(self.path / "waiting.json", _WAITING)
         except (OSError, LineTableUnreadable):
@@ -105,7 +108,7 @@ class Folder:
         self.delete_unused()
 
     def save(self, numbers: InUse) -> None:
-        """Saves it so that it survives a crash; raises OSError."""
+        """Saves which generations are in use, so that this survives a crash; raises OSError."""
         self._write("in_use", _IN_USE.dump_json(numbers))
 
     def _write(self, name: str, content: bytes) -> None:
@@ -120,25 +123,29 @@ class Folder:
         sync_folder(self.path)
 
     def delete_unused(self) -> None:
-        """Deletes generations that are not in use: old, incomplete and refused ones. Does nothing if the note is
-        damaged."""
+        """Deletes unused generations: old, incomplete and refused ones. Does nothing if `in_use.json` is damaged."""
         try:
             numbers = self.in_use()
         except LineTableUnreadable:
             return
-        waiting = self.waiting
-        used = {numbers.current, numbers.previous, waiting.number if waiting else None, *numbers.kept}
+        used = {numbers.current, numbers.previous, *numbers.kept}
+        if waiting := self.waiting:
+            used.add(waiting.number)
         for number in self._numbers() - used:
             shutil.rmtree(self.of(number), ignore_errors=True)
 
     def keeping_all(self, current: int, previous: int | None = None) -> InUse:
-        """These generations in use, and all others kept. `previous` is kept too, so that a later job does not delete
-        it."""
-        return InUse(current, previous, tuple(sorted(self._numbers() - {current})))
+        """A record that uses `current` and keeps all other generations.
+
+        `previous` is kept too, so that a later job does not delete it.
+        """
+        others = self._numbers() - {current}
+        return InUse(current, previous, kept=tuple(sorted(others)))
 
     def without_deleted(self, numbers: InUse) -> InUse:
         """Removes kept generations that an operator has deleted."""
-        return replace(numbers, kept=tuple(sorted(self._numbers() & {*numbers.kept})))
+        remaining = self._numbers().intersection(numbers.kept)
+        return replace(numbers, kept=tuple(sorted(remaining)))
 
     def newest(self) -> int | None:
         """The newest complete generation; other damage is found when it is read."""
@@ -149,7 +156,7 @@ class Folder:
         return None
 
     def next_number(self) -> int:
-        """An unused number."""
+        """The number for a new generation."""
         return max(self._numbers(), default=EMBEDDED) + 1
 
     def delete_incoming(self) -> None:
@@ -159,4 +166,4 @@ class Folder:
     def _numbers(self) -> set[int]:
         if not self.path.is_dir():
             return set()
-        return {int(one.name) for one in self.path.iterdir() if one.name.isdecimal() and one.is_dir()}
+        return {int(entry.name) for entry in self.path.iterdir() if entry.name.isdecimal() and entry.is_dir()}

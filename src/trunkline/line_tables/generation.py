@@ -1,6 +1,6 @@
 """Reads and writes a generation: a line table with its imported layers, and information about its creation.
 
-Its files as one archive are for other nodes.
+Other nodes receive the files of a generation as one archive.
 """
 
 from __future__ import annotations
@@ -27,20 +27,20 @@ from trunkline.lines.table import LineTable, separate_private
 from trunkline.lines.table_file import layer_from_bytes, layer_to_bytes, table_from_bytes, table_to_bytes
 from trunkline.results.line_table import TableInfo
 
-Read = TypeVar("Read")
+Parsed = TypeVar("Parsed")
 
 _INFO = TypeAdapter(TableInfo)
 
 
 def read_info(folder: Path) -> TableInfo:
-    """Raises LineTableUnreadable."""
+    """How the generation in this folder was built; raises LineTableUnreadable."""
     try:
         return read_json_file(folder / "made.json", _INFO)
     except OSError as error:
         raise LineTableUnreadable(str(error)) from error
 
 
-def read_json_file(path: Path, shape: TypeAdapter[Read]) -> Read:
+def read_json_file(path: Path, shape: TypeAdapter[Parsed]) -> Parsed:
     """Parses a JSON file; raises LineTableUnreadable if it is damaged, and OSError."""
     try:
         return shape.validate_json(path.read_bytes())
@@ -52,7 +52,8 @@ def read_table(folder: Path) -> LineTable:
     """The table with its layers; raises LineTableUnreadable."""
     table = separate_private(_read(folder / "table", table_from_bytes))
     imported = read_layers(folder)
-    sources = {**embedded_sources(), **{layer.name: layer.source for layer in imported}}
+    sources = dict(embedded_sources())
+    sources.update((layer.name, layer.source) for layer in imported)
     return replace(table, sources=sources, read_layers=partial(stack, imported))
 
 
@@ -61,9 +62,11 @@ def read_layers(folder: Path) -> tuple[Layer, ...]:
     return tuple(_read(folder / f"{name}.layer", layer_from_bytes) for name in read_info(folder).layers)
 
 
-def new_info(act: str, by: str, why: str, at: float, table: LineTable, layers: Sequence[Layer]) -> TableInfo:
-    """Of a table that this version has built from these imported layers."""
-    return TableInfo(act, by, why, at, str(manifest()["version"]), table.version, tuple(one.name for one in layers))
+def new_info(act: str, by: str, reason: str, at: float, table: LineTable, layers: Sequence[Layer]) -> TableInfo:
+    """The information about a table that this version has built from these imported layers."""
+    embedded_version = str(manifest()["version"])
+    layer_names = tuple(layer.name for layer in layers)
+    return TableInfo(act, by, reason, at, embedded_version, table.version, layer_names)
 
 
 def write_generation(
@@ -80,7 +83,8 @@ def write_generation(
         for layer in layers:
             content = layer_to_bytes(layer)
             name = f"{layer.name}.layer"
-            if before is None or not _link_if_same(before / name, folder / name, content):
+            is_linked = before is not None and _link_if_same(before / name, folder / name, content)
+            if not is_linked:
                 write_file(folder / name, content)
         write_file(folder / "made.json", [_INFO.dump_json(info)])
         sync_folder(folder)
@@ -93,16 +97,17 @@ def write_generation(
 def stack(imported: Sequence[Layer]) -> tuple[Layer, ...]:
     """All layers, the lowest first. An imported layer with the name of an embedded one replaces it. Others are above
     the embedded ones, the newest on top, and below special-purpose networks."""
-    replacing = {layer.name: layer for layer in imported}
-    below = [replacing.pop(layer.name, layer) for layer in embedded_layers() if layer.name != SPECIAL]
+    by_name = {layer.name: layer for layer in imported}
+    bottom = [by_name.pop(layer.name, layer) for layer in embedded_layers() if layer.name != SPECIAL]
+    additional = [layer for layer in imported if layer.name in by_name]
     special = [layer for layer in embedded_layers() if layer.name == SPECIAL]
-    return (*below, *(layer for layer in imported if layer.name in replacing), *special)
+    return (*bottom, *additional, *special)
 
 
 def with_layer(imported: Sequence[Layer], layer: Layer) -> tuple[Layer, ...]:
     """Adds a layer on top, or replaces the one with the same name in its position."""
-    if any(one.name == layer.name for one in imported):
-        return tuple(layer if one.name == layer.name else one for one in imported)
+    if any(existing.name == layer.name for existing in imported):
+        return tuple(layer if existing.name == layer.name else existing for existing in imported)
     return (*imported, layer)
 
 
@@ -127,10 +132,10 @@ def sync_folder(folder: Path) -> None:
 
 def _link_if_same(old: Path, new: Path, content: Iterable[bytes]) -> bool:
     try:
-        known = _mapped(old)
+        old_content = _mapped(old)
     except (OSError, ValueError):
         return False
-    if known != b"".join(content):
+    if old_content != b"".join(content):
         return False
     os.link(old, new)
     return True
@@ -144,24 +149,24 @@ def write_file(path: Path, parts: Iterable[bytes]) -> None:
         os.fsync(file.fileno())
 
 
-def _read(path: Path, of: Callable[[memoryview], Read]) -> Read:
+def _read(path: Path, parse: Callable[[memoryview], Parsed]) -> Parsed:
     try:
-        return of(_mapped(path))
+        return parse(_mapped(path))
     except (OSError, ValueError, LineTableUnreadable) as error:
         raise LineTableUnreadable(f"{path}: {error}") from error
 
 
 def _mapped(path: Path) -> memoryview:
-    """Raises OSError, and ValueError for an empty file."""
+    """Maps a file into memory; raises OSError, and ValueError for an empty file."""
     with path.open("rb") as file:
         return memoryview(mmap.mmap(file.fileno(), 0, access=mmap.ACCESS_READ))
 
 
-_NAMES = re.compile(r"table|made\.json|[^/\0]{1,200}\.layer")
+_FILE_NAMES = re.compile(r"table|made\.json|[^/\0]{1,200}\.layer")
 
 
 def pack_table(folder: Path) -> bytes:
-    """All files of a generation."""
+    """All files of a generation, as a tar archive."""
     archive = io.BytesIO()
     with tarfile.open(fileobj=archive, mode="w") as tar:
         for file in sorted(folder.iterdir()):
@@ -175,7 +180,8 @@ def unpack_table(archive: bytes, folder: Path) -> None:
     try:
         with tarfile.open(fileobj=io.BytesIO(archive)) as tar:
             for member in tar:
-                content = tar.extractfile(member) if member.isreg() and _NAMES.fullmatch(member.name) else None
+                is_expected = member.isreg() and _FILE_NAMES.fullmatch(member.name)
+                content = tar.extractfile(member) if is_expected else None
                 if content is None:
                     raise LineTableUnreadable(f"{member.name!r} is no part of a line table")
                 (folder / member.name).write_bytes(content.read())

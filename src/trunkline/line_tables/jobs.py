@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import time
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
@@ -69,8 +70,7 @@ class JobResult:
 
     `generation` is the number of the new table, if there is one that may be used. `violations` say why the guards
     refuse it, `notices` are worth knowing but refuse nothing. `format` is the detected format of the file, `rows` its
-    number of rows. `error` says why the job could not be done.
-    `waits`: other nodes use the table first.
+    number of rows. `error` says why the job could not be done. `waits` is true if other nodes use the table first.
     """
 
     generation: int | None = None
@@ -112,34 +112,36 @@ class Jobs:
     def start(self, request: JobRequest) -> Job:
         """Adds a running job, and removes the oldest finished ones above the limit."""
         finished = [job.id for job in self._jobs.values() if job.finished is not None]
-        for old in finished[: max(0, len(self._jobs) - MAX_FINISHED_JOBS + 1)]:
-            del self._jobs[old]
+        excess = max(0, len(self._jobs) + 1 - MAX_FINISHED_JOBS)
+        for job_id in finished[:excess]:
+            del self._jobs[job_id]
         job = Job(token_hex(8), request, started=time.time())
         self._jobs[job.id] = job
         return job
 
-    def set_progress(self, id_: str, progress: Progress) -> None:
+    def set_progress(self, job_id: str, progress: Progress) -> None:
         """Records how far a running job is."""
-        self._jobs[id_] = replace(self._jobs[id_], progress=progress)
+        self._jobs[job_id] = replace(self._jobs[job_id], progress=progress)
 
-    def finish(self, id_: str, state: State, result: JobResult | None = None, error: str = "") -> None:
+    def finish(self, job_id: str, state: State, result: JobResult | None = None, error: str = "") -> None:
         """Records the end of a job."""
-        self._jobs[id_] = replace(self._jobs[id_], state=state, result=result, error=error, finished=time.time())
+        job = self._jobs[job_id]
+        self._jobs[job_id] = replace(job, state=state, result=result, error=error, finished=time.time())
 
-    def find(self, id_: str) -> Job:
-        """Raises NotFound."""
-        if id_ not in self._jobs:
-            raise NotFound(f"there is no line table job {id_}; a restart of the node clears the list")
-        return self._jobs[id_]
+    def find(self, job_id: str) -> Job:
+        """The job with this id; raises NotFound."""
+        if job_id not in self._jobs:
+            raise NotFound(f"there is no line table job {job_id}; a restart of the node clears the list")
+        return self._jobs[job_id]
 
     def __iter__(self) -> Iterator[Job]:
-        """The newest first."""
+        """The jobs, the newest first."""
         return reversed(self._jobs.values())
 
 
 def check_layer_name(name: str) -> str:
     """Returns the name if a layer may have it; raises ValueError with the reason."""
-    if not name or not name.replace("-", "").replace("_", "").isalnum() or not name.isascii() or len(name) > 40:
+    if not re.fullmatch(r"[A-Za-z0-9_-]{1,40}", name) or not name.strip("-_"):
         raise ValueError("a layer's name consists of letters, digits, - and _, at most 40 of them")
     if name.lower() in ("special", "supernets", "own", "embedded", "current", "previous"):
         raise ValueError(f"{name} is reserved and cannot be replaced")

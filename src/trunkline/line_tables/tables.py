@@ -46,7 +46,7 @@ class LoadedTable:
 
     @property
     def layers(self) -> tuple[Layer, ...]:
-        """The lowest layer first."""
+        """The layers of the table, the lowest first."""
         return self.table.layers
 
 
@@ -122,13 +122,13 @@ class LineTables:
 
     def use(self, chosen: LoadedTable) -> None:
         """Makes this table the current one, on disk too. The current one becomes the previous one."""
-        kept = tuple(number for number in self._in_use.kept if number != chosen.number)
-        numbers = InUse(chosen.number, self.current.number, kept)
+        still_kept = tuple(number for number in self._in_use.kept if number != chosen.number)
+        numbers = InUse(chosen.number, self.current.number, still_kept)
         self._folder.use(numbers)
         self._in_use = numbers
         self.current = chosen
         self._since = self._folder.in_use_since  # after `current`, because readers of both read the time first
-        self._wait_with(None)
+        self._save_waiting(None)
 
     @property
     def in_use_since(self) -> float:
@@ -137,29 +137,32 @@ class LineTables:
 
     @in_use_since.setter
     def in_use_since(self, at: float) -> None:
-        self._folder.in_use_since = self._since = at
+        self._folder.in_use_since = at
+        self._since = at
 
     @property
     def chosen_since(self) -> float:
         """When a table was chosen last, whether it is in use or waits."""
         return self.waiting.since if self.waiting else self._since
 
-    def wait_with(self, chosen: LoadedTable, since: float) -> None:
+    def set_waiting(self, chosen: LoadedTable, since: float) -> None:
         """Keeps a table until other nodes use it, in place of any that waits already."""
-        self._wait_with(WaitingTable(chosen.number, since))
+        self._save_waiting(WaitingTable(chosen.number, since))
         self._folder.delete_unused()
 
     def discard_waiting(self) -> None:
-        """Chooses the current table again: the one that waits is not wanted any more, here or at other nodes."""
-        since = max(round(time.time(), 3), self.chosen_since + 0.001)  # between nodes, the latest choice counts
+        """Chooses the current table again, so that neither this node nor others use the waiting one."""
+        now = round(time.time(), 3)
+        since = max(now, self.chosen_since + 0.001)  # between nodes, the latest choice counts
         self._save_in_use()
         self.in_use_since = since
-        self._wait_with(None)
+        self._save_waiting(None)
         self._folder.delete_unused()
 
-    def _wait_with(self, table: WaitingTable | None) -> None:
+    def _save_waiting(self, table: WaitingTable | None) -> None:
         if table != self.waiting:
-            self._folder.waiting = self.waiting = table
+            self._folder.waiting = table
+            self.waiting = table
 
     def export_chosen(self) -> bytes:
         """The table chosen last, for another node; empty for the embedded one, which every node has."""
@@ -176,7 +179,7 @@ class LineTables:
         return self._load(number)
 
     def begin_with_provinces(self) -> None:
-        """Uses the embedded layer of provinces too. For new installations: elsewhere the operator decides about it."""
+        """Adds the embedded layer of provinces to a new installation. In existing ones the operator decides."""
         number = self._folder.next_number()
         table = with_provinces()
         layers = (provinces(),)
@@ -188,7 +191,7 @@ class LineTables:
             log.warning(f"provinces are not known yet: {error}; `trunkline lines rebuild` adds them")
 
     def delete_unused(self) -> None:
-        """Deletes tables that a job wrote and nobody uses."""
+        """Deletes tables that a job wrote and that are not in use."""
         self._folder.delete_unused()
 
     def _save_in_use(self) -> None:
@@ -209,41 +212,43 @@ class LineTables:
         """
         for numbers in self._candidates():
             try:
-                loaded = _warn_if_outdated(self._load(numbers.current))
+                loaded = self._load(numbers.current)
             except LineTableUnreadable as error:
                 log.error(f"the line table cannot be read: {error}; an older one is used")
                 continue
+            _warn_if_outdated(loaded)
             self._warn_of_kept(numbers)
             return loaded, numbers
         raise AssertionError("the built-in table can be read")
 
     def _candidates(self) -> Iterator[InUse]:
+        """The choices of a table to try at the start, the best first."""
         try:
-            noted = self._folder.without_deleted(self._folder.in_use())
+            recorded = self._folder.without_deleted(self._folder.in_use())
         except LineTableUnreadable as error:
             newest = self._folder.newest()
             remedy = f"; `trunkline lines rollback` uses the newest one, {newest}" if newest else ""
             log.error(f"cannot read which line table is in use: {error}; the built-in one is used{remedy}")
-            noted = self._folder.keeping_all(EMBEDDED, newest)
-        yield noted
-        yield self._folder.keeping_all(noted.previous or EMBEDDED)
+            recorded = self._folder.keeping_all(EMBEDDED, newest)
+        yield recorded
+        yield self._folder.keeping_all(recorded.previous or EMBEDDED)
         yield self._folder.keeping_all(EMBEDDED)
 
     def _warn_of_kept(self, numbers: InUse) -> None:
-        if kept := [number for number in numbers.kept if number != numbers.previous]:
-            folders = ", ".join(str(self._folder.of(number)) for number in kept)
+        leftovers = [number for number in numbers.kept if number != numbers.previous]
+        if leftovers:
+            folders = ", ".join(str(self._folder.of(number)) for number in leftovers)
             log.warning(f"line tables kept after a damaged file: {folders}; delete those that you do not need")
 
 
-def _warn_if_outdated(loaded: LoadedTable) -> LoadedTable:
+def _warn_if_outdated(loaded: LoadedTable) -> None:
     info = loaded.info
-    now = str(manifest()["version"])
-    if info and info.embedded != now:
+    version = str(manifest()["version"])
+    if info and info.embedded != version:
         log.warning(
-            f"the line table is based on the built-in table of {info.embedded}; this version has the table of {now}: "
-            "`trunkline lines rebuild` builds a new one"
+            f"the line table is based on the built-in table of {info.embedded}; "
+            f"this version has the table of {version}: `trunkline lines rebuild` builds a new one"
         )
-    return loaded
 
 
 async def _run_worker(folder: Path, job_folder: Path, on_progress: Callable[[Progress], None]) -> tuple[int, str]:
@@ -270,7 +275,8 @@ def _failure(code: int, stderr: str) -> str:
     """Why a worker process ended without a result."""
     if code == EXIT_NO_RESULT:
         return "the result cannot be written: the disk is full or broken"
-    last = stderr.strip().splitlines()[-1:] or [f"exit code {code}"]
+    lines = stderr.strip().splitlines()
+    detail = lines[-1] if lines else f"exit code {code}"
     if "MemoryError" in stderr or code < 0:
-        return f"the process that read it ended ({last[0]}): it needed too much memory, or was killed"
-    return f"internal error: {last[0]}"
+        return f"the process that read it ended ({detail}): it needed too much memory, or was killed"
+    return f"internal error: {detail}"

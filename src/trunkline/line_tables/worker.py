@@ -15,12 +15,11 @@ import json
 import os
 import resource
 import sys
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import UTC, datetime
 from fcntl import F_GETFL, F_SETFL, F_SETOWN, fcntl
 from functools import partial
-from itertools import count
 from pathlib import Path
 from select import select
 
@@ -36,14 +35,14 @@ from trunkline.lines.embedded import embedded, embedded_base, manifest, province
 from trunkline.lines.file_comparison import compare_layer
 from trunkline.lines.guards import LARGE_CARRIER_SHARE, notices, violations
 from trunkline.lines.known_resolvers import Result, check_resolvers, known_resolvers
-from trunkline.lines.layer import Layer, Source, build_layer, keep_fields
+from trunkline.lines.layer import Layer, Row, Source, build_layer, keep_fields
 from trunkline.lines.provinces import PROVINCE, rows_of_provinces
 from trunkline.lines.table import LineTable, separate_private
 from trunkline.lines.table_diff import LineTableDiff, diff_tables, limited_to
 
 EMBEDDED_NAMES = COUNTRY, ASN, SUPERNETS, SPECIAL
 
-EARLIEST = 946_684_800.0
+EARLIEST_FILE_DATE = 946_684_800.0
 """The start of the year 2000, in seconds since the epoch. An earlier date in a file is read as a mistake."""
 
 MAX_MEMORY = 2 << 30
@@ -51,7 +50,7 @@ MAX_MEMORY = 2 << 30
 
 
 def main() -> None:
-    """Runs the job. Errors in what it was given are reported in `result.json`."""
+    """Runs the job. Errors in the request or its file are reported in `result.json`."""
     _end_with_the_node()
     resource.setrlimit(resource.RLIMIT_AS, (MAX_MEMORY, MAX_MEMORY))
     os.nice(10)  # health checks of the node go first
@@ -92,10 +91,10 @@ def _end_with_the_node() -> None:
 def run(request: JobRequest, folder: Folder, job_folder: Path) -> JobResult:
     """The result of a job. A new table is written to the folder; the node decides whether to use it."""
     if request.kind == "diff":
-        old, new = (
-            apply_custom_lines(_named_table(name, folder), request.custom_lines) for name in (request.old, request.new)
-        )
-        return JobResult(version=new.version, diff=_used(request, diff_tables(old, new)))
+        old = apply_custom_lines(_named_table(request.old, folder), request.custom_lines)
+        new = apply_custom_lines(_named_table(request.new, folder), request.custom_lines)
+        diff = _limit_to_used_lines(request, diff_tables(old, new))
+        return JobResult(version=new.version, diff=diff)
     imported = _imported_layers(folder)
     if request.kind == "agreement":
         layer, format_name, rows = _read_layer(request, ImportOptions(line=request.line))
@@ -107,29 +106,26 @@ def run(request: JobRequest, folder: Folder, job_folder: Path) -> JobResult:
         layer, format_name, rows = _read_layer(request, options)
         result = _build_table(request, folder, generation.with_layer(imported, layer))
         return replace(result, format=format_name, rows=rows, notices=(*options.notices, *result.notices))
-    layers = (
-        generation.without_layer(imported, request.name)
-        if request.kind == "remove"
-        else _with_newest_provinces(imported)
-    )
-    return _build_table(request, folder, layers)
+    if request.kind == "remove":
+        return _build_table(request, folder, generation.without_layer(imported, request.name))
+    return _build_table(request, folder, _with_newest_provinces(imported))
 
 
 def _with_newest_provinces(imported: tuple[Layer, ...]) -> tuple[Layer, ...]:
     """Adds the embedded provinces below all imported layers, or replaces older ones from the same source."""
     new = provinces()
-    own = next((one for one in imported if one.name == PROVINCE), None)
-    if own is None:
+    existing = next((layer for layer in imported if layer.name == PROVINCE), None)
+    if existing is None:
         return (new, *imported)
-    is_older = own.source.format == new.source.format and own.source.date < new.source.date
+    is_older = existing.source.format == new.source.format and existing.source.date < new.source.date
     return generation.with_layer(imported, new) if is_older else imported
 
 
 def _build_table(request: JobRequest, folder: Folder, imported: Sequence[Layer]) -> JobResult:
     """Builds the table with these imported layers, and compares it with the current one.
 
-    The guards allow an additional layer to change small carriers, because databases differ about them. They do not
-    allow it to a layer that replaces an embedded one.
+    An additional layer may change small carriers, because databases differ about them. A layer that replaces an
+    embedded one may not.
     """
     _report("composing")
     layers = generation.stack(imported)
@@ -137,21 +133,27 @@ def _build_table(request: JobRequest, folder: Folder, imported: Sequence[Layer])
     table = compose(layers, version, embedded_base())
     _report("comparing")
     current = _named_table("current", folder)
-    diff = diff_tables(*(apply_custom_lines(one, request.custom_lines) for one in (current, table)))
+    diff = diff_tables(
+        apply_custom_lines(current, request.custom_lines), apply_custom_lines(table, request.custom_lines)
+    )
     without_custom = diff_tables(current, table) if request.custom_lines else diff
-    large = LARGE_CARRIER_SHARE if request.kind == "import" and request.name not in EMBEDDED_NAMES else 0.0
-    found = violations(without_custom, _newly_wrong(current, table), large=large)
-    remarks = notices(without_custom, large=large)
-    result = JobResult(version=version, violations=found, notices=remarks, diff=_used(request, diff))
-    if request.dry_run or (found and not request.force) or _is_unchanged(table, imported, current, folder):
+    is_additional = request.kind == "import" and request.name not in EMBEDDED_NAMES
+    large = LARGE_CARRIER_SHARE if is_additional else 0.0
+    result = JobResult(
+        version=version,
+        violations=violations(without_custom, _newly_wrong(current, table), large=large),
+        notices=notices(without_custom, large=large),
+        diff=_limit_to_used_lines(request, diff),
+    )
+    is_refused = result.violations and not request.force
+    if request.dry_run or is_refused or _is_unchanged(table, imported, current, folder):
         return result
     _report("writing")
     number = folder.next_number()
-    before = folder.in_use().current
+    current_number = folder.in_use().current
+    current_folder = None if current_number == EMBEDDED else folder.of(current_number)
     info = generation.new_info(request.kind, request.by, request.why, request.at, table, imported)
-    generation.write_generation(
-        folder.of(number), info, table, imported, folder.of(before) if before != EMBEDDED else None
-    )
+    generation.write_generation(folder.of(number), info, table, imported, current_folder)
     return replace(result, generation=number)
 
 
@@ -160,19 +162,22 @@ def _is_unchanged(table: LineTable, imported: Sequence[Layer], current: LineTabl
     if separate_private(table) != current or tuple(imported) != _imported_layers(folder):
         return False
     number = folder.in_use().current
-    return number == EMBEDDED or generation.read_info(folder.of(number)).embedded == str(manifest()["version"])
+    if number == EMBEDDED:
+        return True
+    info = generation.read_info(folder.of(number))
+    return info.embedded == str(manifest()["version"])
 
 
-def _used(request: JobRequest, diff: LineTableDiff) -> LineTableDiff:
-    """Only the lines that are in use: two large tables have tens of thousands of differences."""
+def _limit_to_used_lines(request: JobRequest, diff: LineTableDiff) -> LineTableDiff:
+    """Limits a difference to the lines in use: two large tables have tens of thousands of differences."""
     return limited_to(diff, frozenset(request.used_lines))
 
 
 def _newly_wrong(current: LineTable, table: LineTable) -> list[Result]:
     """Known resolvers that are on the right line in the current table, and on a wrong one in the new table."""
-    known = known_resolvers()
-    both = zip(check_resolvers(current, known), check_resolvers(table, known), strict=True)
-    return [new for old, new in both if old.right and not new.right]
+    old_results = check_resolvers(current, known_resolvers())
+    new_results = check_resolvers(table, known_resolvers())
+    return [new for old, new in zip(old_results, new_results, strict=True) if old.right and not new.right]
 
 
 def _read_layer(request: JobRequest, options: ImportOptions) -> tuple[Layer, str, int]:
@@ -183,18 +188,29 @@ def _read_layer(request: JobRequest, options: ImportOptions) -> tuple[Layer, str
         remedy = "omit --line, or add --format cidr if it is a plain list of networks"
         raise LayerRefused(request.file, f"a file of the format {format_.name} names the lines itself", remedy)
     is_province = request.name == PROVINCE and format_.name == "mmdb"
-    read = open_rows(path, format_, replace(options, cities=is_province), partial(_report, "reading"))
-    counter = count()  # its next number is that of the rows that were read
-    counted = (row for row, _ in zip(read, counter, strict=False))
-    rows = rows_of_provinces(counted, embedded()) if is_province else counted
-    layer = build_layer(request.name, rows, Source(format_.name, request.file, request.sha256))
-    layer = replace(layer, source=replace(layer.source, date=_date(format_.built_at(path), request.at)))
-    return keep_fields(layer, request.only) if request.only else layer, format_.name, next(counter)
+    row_count = 0
+
+    def counted_rows() -> Iterator[Row]:
+        nonlocal row_count
+        for row in open_rows(path, format_, replace(options, cities=is_province), partial(_report, "reading")):
+            row_count += 1
+            yield row
+
+    rows = counted_rows()
+    if is_province:
+        rows = rows_of_provinces(rows, embedded())
+    layer = build_layer(request.name, rows)
+    date = _date(format_.built_at(path), request.at)  # only now is the file known to be valid
+    layer = replace(layer, source=Source(format_.name, request.file, request.sha256, date))
+    if request.only:
+        layer = keep_fields(layer, request.only)
+    return layer, format_.name, row_count
 
 
 def _date(built_at: float, now: float) -> str:
     """The date that the file gives, if it is plausible; otherwise the date of the import."""
-    return f"{datetime.fromtimestamp(built_at if EARLIEST <= built_at <= now else now, UTC):%Y-%m-%d}"
+    timestamp = built_at if EARLIEST_FILE_DATE <= built_at <= now else now
+    return f"{datetime.fromtimestamp(timestamp, UTC):%Y-%m-%d}"
 
 
 def _format(request: JobRequest, path: Path) -> Format:

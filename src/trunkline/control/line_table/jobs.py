@@ -182,7 +182,7 @@ async def use_table(node: Node, loaded: LoadedTable, since: float | None = None)
     """
     if node.must_wait:
         try:
-            await asyncio.to_thread(node.line_tables.wait_with, loaded, since or round(time.time(), 3))
+            await asyncio.to_thread(node.line_tables.set_waiting, loaded, since or round(time.time(), 3))
         except OSError as error:
             raise LayerRefused("the line table", f"the node cannot keep it: {error}") from error
         await node.notify_change()
