@@ -95,7 +95,7 @@ def test_reports_do_not_depend_on_the_clocks_of_both_machines(
 ) -> None:
     sent = report(LEFT, state, since=NOW - ago, expires=NOW + lasts, unable=unable)
     decoded = CheckReport.model_validate(CheckReport.of(sent, "127.0.0.1", NOW).model_dump())
-    received = decoded.report("beijing", NOW + skew, at_most=1e9)
+    received = decoded.report("beijing", NOW + skew, max_lifetime=1e9)
     assert (received.task, received.state, received.detail, received.unable) == (LEFT, state, "seen", unable)
     assert received.since == pytest.approx(sent.since + skew, abs=1e-3)
     assert received.expires == pytest.approx(sent.expires + skew, abs=1e-3)
@@ -107,7 +107,7 @@ def test_a_node_of_an_earlier_release_gets_only_the_sentence(outbox: Outbox, kno
     outbox.put(report(reason=Reason("no_answer", seconds=1)))
     (sent,) = outbox.take(NOW)[1]
     assert ("reason" in sent, sent["detail"]) == (knows_reasons, "no answer within 1 s")
-    received = CheckReport.model_validate(sent).report("beijing", NOW, at_most=60)
+    received = CheckReport.model_validate(sent).report("beijing", NOW, max_lifetime=60)
     assert received.reason.code == ("no_answer" if knows_reasons else "text")
 
 

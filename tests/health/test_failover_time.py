@@ -11,7 +11,7 @@ from trunkline.documents.failover_time import detection_time, domain_failover
 from trunkline.documents.kinds import SECTIONS
 from trunkline.health.observation import Observation, Report, Task
 from trunkline.health.tally import Rules, Tally, judge
-from trunkline.probes.check_queue import TICKS, Tick
+from trunkline.probes.check_queue import TICKS_PER_SECOND, Tick
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 
@@ -43,7 +43,7 @@ def test_a_failure_is_detected_in_time_from_any_number_of_locations(
     failure = interval * (1 + data.draw(CHANCE))
     locations = data.draw(st.lists(st.lists(CHANCE, min_size=12, max_size=12), min_size=1, max_size=4))
     times = [detected_at(failure, interval, timeout, count, chances) for chances in locations]
-    limit = failure + detection_time(interval, timeout, count) + count / TICKS
+    limit = failure + detection_time(interval, timeout, count) + count / TICKS_PER_SECOND
     places = [str(number) for number in range(len(times))]
     reports = [
         Report(Task("server", "web", 80), place, TaskState.ALERT if at <= limit else TaskState.OK, text(""), at, 1e9)

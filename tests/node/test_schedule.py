@@ -7,7 +7,7 @@ from hypothesis import strategies as st
 
 from trunkline.documents.failover_time import JITTER
 from trunkline.health.observation import Task
-from trunkline.probes.check_queue import TICKS, Tick, phase
+from trunkline.probes.check_queue import TICKS_PER_SECOND, Tick, phase
 
 FRACTION = st.floats(0, 1)
 
@@ -20,7 +20,7 @@ def test_checks_keep_their_schedule_and_start_at_most_a_tenth_of_an_interval_lat
     for number, chance in enumerate(chances, start=1):
         tick = tick.next(interval, interval, tick.begins, chance)
         late = tick.begins - number * interval
-        assert -1e-6 * interval <= late <= (JITTER + 1e-6) * interval + 1 / TICKS
+        assert -1e-6 * interval <= late <= (JITTER + 1e-6) * interval + 1 / TICKS_PER_SECOND
 
 
 def test_start_within_the_jitter_is_random() -> None:

@@ -25,7 +25,7 @@ def test_reference_is_displayed_as_configured(reference: Reference, text: str) -
 async def test_simultaneous_failures_share_one_reference_check_made_after_them(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(prober, "GAP", 0.2)
+    monkeypatch.setattr(prober, "REFERENCE_TEST_GAP", 0.2)
     queries: list[float] = []
     answers = True
     clock = asyncio.get_running_loop().time

@@ -56,7 +56,7 @@ def names(monkeypatch: pytest.MonkeyPatch) -> Iterator[FakeResolver]:
     """Replaces this machine's resolver; results expire ten times sooner."""
     names = FakeResolver()
     monkeypatch.setattr(socket, "getaddrinfo", names.getaddrinfo)
-    monkeypatch.setattr(resolver, "SLOW", 0.05)
+    monkeypatch.setattr(resolver, "SLOW_LOOKUP_SECONDS", 0.05)
     monkeypatch.setattr(resolver, "TEST_WINDOW", 0.15)
     yield names
     names.over.set()
@@ -84,7 +84,9 @@ def summary(seen: Observation | str) -> object:
 async def test_names_that_resolve_slowly_affect_only_their_own_servers(
     names: FakeResolver, port: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(resolver, "SLOW", 0.4)  # on a busy machine it takes a while until forty lookups have begun
+    monkeypatch.setattr(
+        resolver, "SLOW_LOOKUP_SECONDS", 0.4
+    )  # on a busy machine it takes a while until forty lookups have begun
     monkeypatch.setattr(resolver, "TEST_WINDOW", 1.2)
     slow = [f"slow-{n}.example.net" for n in range(20)]
     well = [f"well-{n}.example.org" for n in range(20)]
@@ -177,7 +179,7 @@ async def unanswered(names: FakeResolver, down: str) -> frozenset[str]:
     for name in ("well.example.org", down):
         with suppress(socket.gaierror):
             await lookups.resolve(name, V4)
-    await asyncio.sleep(3 * resolver.SLOW)
+    await asyncio.sleep(3 * resolver.SLOW_LOOKUP_SECONDS)
     return lookups.unanswered.names
 
 
@@ -191,7 +193,7 @@ async def test_resolver_that_resolves_no_name_is_marked_as_failed(names: FakeRes
     assert await lookups.resolve("well.example.org", V4) == ("127.0.0.1",)
     names.down = True
     assert await lookups.resolve("well.example.org", V4) == ("127.0.0.1",)
-    await asyncio.sleep(2 * resolver.SLOW)
+    await asyncio.sleep(2 * resolver.SLOW_LOOKUP_SECONDS)
     assert lookups.unanswered.names == {"well.example.org"}
     names.down = False
     assert await lookups.resolve("well-too.example.org", V4) == ("127.0.0.1",)

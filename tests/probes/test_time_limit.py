@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from trunkline.probes.time_limit import LAST_READ, PARTS, TimeLimit
+from trunkline.probes.time_limit import LAST_READ_SECONDS, MIN_PARTS, TimeLimit
 
 
 class VirtualLoop(asyncio.SelectorEventLoop):
@@ -58,7 +58,7 @@ async def wait_without_events(limit: TimeLimit, pause: float = 0.0, every: float
 @pytest.mark.parametrize("seconds", [0.05, 1.0, 60.0])
 def test_loop_without_delays_keeps_the_limit(seconds: float) -> None:
     limit = TimeLimit(seconds)
-    assert run(wait_without_events(limit)) == pytest.approx(seconds + LAST_READ)
+    assert run(wait_without_events(limit)) == pytest.approx(seconds + LAST_READ_SECONDS)
     assert (limit.lost, limit.paused) == (0.0, False)
 
 
@@ -66,14 +66,14 @@ def test_loop_without_delays_keeps_the_limit(seconds: float) -> None:
 def test_pause_extends_the_limit_by_its_length(seconds: float) -> None:
     limit = TimeLimit(seconds)
     took = run(wait_without_events(limit, pause=100.0, every=seconds * 0.7))
-    assert 100 + seconds <= took <= 200 + 2 * seconds + LAST_READ
+    assert 100 + seconds <= took <= 200 + 2 * seconds + LAST_READ_SECONDS
     assert limit.paused
 
 
 def test_process_that_hardly_runs_still_reaches_the_limit() -> None:
     limit = TimeLimit(1.0)
     took = run(wait_without_events(limit, pause=1.8, every=0.05))
-    assert took <= PARTS * (1.8 + 0.1) + 0.1
+    assert took <= MIN_PARTS * (1.8 + 0.1) + 0.1
     assert limit.paused
 
 

@@ -6,7 +6,7 @@ Times are sent relative to now, in seconds, because the clocks of the machines m
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from typing import Annotated, Any, Literal
 
 from pydantic import AfterValidator, ConfigDict, Field, ValidationError, field_validator
@@ -22,16 +22,18 @@ from trunkline.results.checks import TaskState
 MAX_REPORTS = 100_000
 """Maximum number of reports in a message."""
 
-LONGEST = 10_000_000_000
+MAX_SECONDS = 10_000_000_000
 """Maximum duration in seconds, about 300 years. It can still be added to a time without an overflow."""
 
-MAX_TEXT = 10_000
+MAX_REASON_LENGTH = 10_000
 """Maximum number of characters of a reason, as text or as JSON."""
 
 
-def _short(reason: dict[str, Any] | None) -> dict[str, Any] | None:
+def _drop_if_too_long(reason: dict[str, Any] | None) -> dict[str, Any] | None:
     """Removes a reason that is too long. The report still has its text."""
-    return reason if reason is None or len(json.dumps(reason)) <= MAX_TEXT else None
+    if reason is not None and len(json.dumps(reason)) > MAX_REASON_LENGTH:
+        return None
+    return reason
 
 
 class Message(Part):
@@ -59,13 +61,19 @@ class CheckReport(AssignedCheck):
 
     endpoint: str = Field(max_length=1000, description="what it checked; a report on another endpoint is ignored")
     state: Literal["ok", "alert", "no_data"]
-    detail: str = Field("", max_length=MAX_TEXT, description="what was seen, in words")
-    ago: float = Field(ge=0, le=LONGEST, allow_inf_nan=False, description="seconds since its state began")
-    lasts: float = Field(ge=0, le=LONGEST, allow_inf_nan=False, description="seconds for which it counts from now on")
+    detail: str = Field("", max_length=MAX_REASON_LENGTH, description="what was seen, in words")
+    ago: float = Field(ge=0, le=MAX_SECONDS, allow_inf_nan=False, description="seconds since its state began")
+    lasts: float = Field(
+        ge=0, le=MAX_SECONDS, allow_inf_nan=False, description="seconds for which it counts from now on"
+    )
     unable: bool = Field(False, description="the check cannot be run from that location now")
-    checked: float | None = Field(None, ge=0, le=LONGEST, allow_inf_nan=False, description="seconds since the check")
-    latency: float | None = Field(None, ge=0, le=LONGEST, allow_inf_nan=False, description="seconds, if answered")
-    reason: Annotated[dict[str, Any] | None, AfterValidator(_short)] = Field(None, description="what was seen, as data")
+    checked: float | None = Field(
+        None, ge=0, le=MAX_SECONDS, allow_inf_nan=False, description="seconds since the check"
+    )
+    latency: float | None = Field(None, ge=0, le=MAX_SECONDS, allow_inf_nan=False, description="seconds, if answered")
+    reason: Annotated[dict[str, Any] | None, AfterValidator(_drop_if_too_long)] = Field(
+        None, description="what was seen, as data"
+    )
 
     @classmethod
     def of(cls, report: Report, endpoint: str, now: float, *, with_reason: bool = False) -> CheckReport:
@@ -80,8 +88,8 @@ class CheckReport(AssignedCheck):
             monitor=task.monitor,
             port=task.port,
             state=report.state.value,
-            detail=report.detail[:MAX_TEXT],
-            ago=min(max(0.0, now - report.since), LONGEST),
+            detail=report.detail[:MAX_REASON_LENGTH],
+            ago=min(max(0.0, now - report.since), MAX_SECONDS),
             lasts=max(0.0, report.expires - now),
             unable=report.unable,
             checked=max(0.0, now - report.checked) if report.checked else None,
@@ -89,12 +97,14 @@ class CheckReport(AssignedCheck):
             reason=report.reason.as_json() if with_reason else None,
         )
 
-    def report(self, place: str, now: float, at_most: float) -> Report:
-        """The report in a message that was received at `now`. It expires after at most `at_most` seconds."""
-        expires = now + min(self.lasts, at_most)
+    def report(self, location: str, now: float, max_lifetime: float) -> Report:
+        """The report in a message that was received at `now`. It expires after at most `max_lifetime` seconds."""
+        state = TaskState(self.state)
+        reason = read_reason(self.reason, self.detail)
+        since = now - self.ago
+        expires = now + min(self.lasts, max_lifetime)
         checked = 0.0 if self.checked is None else max(0.0, now - self.checked)
-        state = (TaskState(self.state), read_reason(self.reason, self.detail), now - self.ago)
-        return Report(self.task, place, *state, expires, self.unable, checked, self.latency)
+        return Report(self.task, location, state, reason, since, expires, self.unable, checked, self.latency)
 
 
 class Assignments(Message):
@@ -126,34 +136,42 @@ class Reports(Message):
         return reports
 
 
-def previous_tallies(found: Mapping[str, Any], now: float) -> dict[tuple[Task, str], Tally]:
+def previous_tallies(message: Mapping[str, Any], now: float) -> dict[tuple[Task, str], Tally]:
     """The tallies that follow from the last reports in a message with assignments."""
-    reports = [CheckReport.model_validate(one) for one in found.get("reports", ())]
-    return {
-        (one.task, one.endpoint): Tally(TaskState(one.state), 0, now - one.ago, text(one.detail)) for one in reports
-    }
+    tallies = {}
+    for fields in message.get("reports", ()):
+        report = CheckReport.model_validate(fields)
+        since = now - report.ago
+        tallies[report.task, report.endpoint] = Tally(TaskState(report.state), 0, since, text(report.detail))
+    return tallies
 
 
-def encode_assignments(place: str, assignments: Mapping[Task, Assignment]) -> Assignments:
+def encode_assignments(location: str, assignments: Mapping[Task, Assignment]) -> Assignments:
     """The message with the assignments of a location. Equal assignments always give the same message."""
-    monitors = {one.monitor.name: one.monitor for one in assignments.values()}
+    by_name = {assignment.monitor.name: assignment.monitor for assignment in assignments.values()}
+    monitors = tuple(by_name[name] for name in sorted(by_name))
     tasks = tuple(
-        AssignedCheck.model_construct(address=task.address, endpoint=one.endpoint, monitor=task.monitor, port=task.port)
-        for task, one in sorted(assignments.items(), key=lambda item: str(item[0]))
+        AssignedCheck.model_construct(
+            address=task.address, endpoint=assignments[task].endpoint, monitor=task.monitor, port=task.port
+        )
+        for task in sorted(assignments, key=str)
     )
-    ordered = tuple(one for _, one in sorted(monitors.items()))
-    return Assignments.model_construct(place=place, monitors=ordered, tasks=tasks)
+    return Assignments.model_construct(place=location, monitors=monitors, tasks=tasks)
 
 
-def decode_assignments(found: Mapping[str, Any]) -> tuple[dict[Task, Assignment], list[str]]:
+def decode_assignments(message: Mapping[str, Any]) -> tuple[dict[Task, Assignment], list[str]]:
     """The assignments in a message, and a warning for each monitor that this version does not support."""
     monitors: dict[str, Monitor] = {}
-    unknown: list[str] = []
-    for one in found["monitors"]:
+    warnings: list[str] = []
+    for fields in message["monitors"]:
+        name = fields["name"]
         try:
-            monitors[one["name"]] = Monitor.model_validate(one)
+            monitors[name] = Monitor.model_validate(fields)
         except ValidationError as error:
-            unknown.append(f"monitor {one['name']} cannot be run by this version: {error.errors()[0]['msg']}")
-    checks: Iterable[AssignedCheck] = (AssignedCheck.model_validate(one) for one in found["tasks"])
-    known = {one.task: Assignment(monitors[one.monitor], one.endpoint) for one in checks if one.monitor in monitors}
-    return known, unknown
+            warnings.append(f"monitor {name} cannot be run by this version: {error.errors()[0]['msg']}")
+    assignments = {}
+    for fields in message["tasks"]:
+        check = AssignedCheck.model_validate(fields)
+        if check.monitor in monitors:
+            assignments[check.task] = Assignment(monitors[check.monitor], check.endpoint)
+    return assignments, warnings

@@ -14,7 +14,7 @@ from zlib import crc32
 from trunkline.documents.failover_time import JITTER
 from trunkline.health.observation import Task
 
-TICKS = 50
+TICKS_PER_SECOND = 50
 """Checks begin only at this many times per second, so that several can start each time the process wakes up."""
 
 
@@ -34,29 +34,34 @@ class Tick:
         due = self.due + gap
         if now >= due + interval:
             due = now
-        return Tick(due, ceil((due + gap * JITTER * chance) * TICKS) / TICKS)
+        jitter = gap * JITTER * chance
+        begins = ceil((due + jitter) * TICKS_PER_SECOND) / TICKS_PER_SECOND
+        return Tick(due, begins)
 
 
-def phase(task: Task, place: str) -> float:
+def phase(task: Task, location: str) -> float:
     """The time between the first and the second check of a task, as a part of the interval: above 0, at most 1.
 
     It spreads tasks that are assigned together over the interval, and is always the same for a task and location.
     """
-    return (crc32(f"{place} {task}".encode()) + 1) / 2**32
+    return (crc32(f"{location} {task}".encode()) + 1) / 2**32
 
 
 T = TypeVar("T")
 
-NEW_SHARE, NEW_SHARE_IF_LATE = 4, 20
-"""While checks of both kinds are due, one in so many is of a new task. The second number applies while the repeated
-ones begin late: a failure is noticed later then, and a new server counts as up anyway."""
+NEW_TASK_PERIOD = 4
+"""While both repeated checks and first checks of new tasks are due, one in this many is a first check."""
 
-LATE = 0.02
-"""Seconds."""
+NEW_TASK_PERIOD_IF_LATE = 20
+"""The period while repeated checks begin late. They delay the detection of failures, and a new server counts as up
+anyway."""
+
+LATE_SECONDS = 0.02
+"""A check that has been due for longer than this is late."""
 
 
 class Turn(Enum):
-    """The place of a check among those that are due."""
+    """The priority of a check among those that are due."""
 
     CONFIRMS = "confirms a failure: before all others"
     REPEATS = "repeats a check"
@@ -73,7 +78,7 @@ class CheckQueue(Generic[T]):
     def __init__(self) -> None:
         self._waiting: dict[Turn, list[tuple[float, int, T]]] = {turn: [] for turn in Turn}
         self._numbers = count()
-        self._repeated = 0  # checks that repeat, since the last one of a new task
+        self._repeated = 0  # repeated checks since the last first check of a new task
         self.holds_new = False
         """Whether new tasks have to wait."""
 
@@ -83,24 +88,32 @@ class CheckQueue(Generic[T]):
 
     def take(self, now: float) -> T | None:
         """Removes and returns the next check that is due; None if there is none."""
-        due = [turn for turn, queue in self._queues() if queue[0][0] <= now]
+        due = [turn for turn in self._ready_turns() if self._first_due(turn) <= now]
         if not due:
             return None
         turn = due[0]
         if due == [Turn.REPEATS, Turn.NEW]:
             self._repeated += 1
-            is_late = now - self._waiting[Turn.REPEATS][0][0] > LATE
-            if self._repeated >= (NEW_SHARE_IF_LATE if is_late else NEW_SHARE):
+            is_late = now - self._first_due(Turn.REPEATS) > LATE_SECONDS
+            period = NEW_TASK_PERIOD_IF_LATE if is_late else NEW_TASK_PERIOD
+            if self._repeated >= period:
                 turn = Turn.NEW
                 self._repeated = 0
-        return heappop(self._waiting[turn])[2]
+        _, _, check = heappop(self._waiting[turn])
+        return check
 
     @property
     def next_due(self) -> float:
         """When the next check is due; infinity if none waits."""
-        return min((queue[0][0] for _, queue in self._queues()), default=inf)
+        return min(map(self._first_due, self._ready_turns()), default=inf)
 
-    def _queues(self) -> Iterator[tuple[Turn, list[tuple[float, int, T]]]]:
+    def _first_due(self, turn: Turn) -> float:
+        due, _, _ = self._waiting[turn][0]
+        return due
+
+    def _ready_turns(self) -> Iterator[Turn]:
+        """The turns that have checks and are not held back, the most urgent first."""
         for turn, queue in self._waiting.items():
-            if queue and not (turn is Turn.NEW and self.holds_new):
-                yield turn, queue
+            is_held = turn is Turn.NEW and self.holds_new
+            if queue and not is_held:
+                yield turn

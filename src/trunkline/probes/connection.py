@@ -17,24 +17,24 @@ from trunkline.probes.errors import HungUp
 from trunkline.probes.local_cause import require_unreserved
 from trunkline.reasons.reason import Reason
 
-MOST = 65_536
+MAX_BUFFERED_BYTES = 65_536
 """Maximum number of received bytes that are buffered. Reading from the server is paused above this."""
 
 _NO_NAME = "0.0.0.0"
 """An IP address is never sent as a name (RFC 6066 section 3), so this leaves the name out of the handshake."""
 
-ANY_HANDSHAKE = "DEFAULT:@SECLEVEL=0"
+PERMISSIVE_CIPHERS = "DEFAULT:@SECLEVEL=0"
 """OpenSSL's default ciphers, including those without forward secrecy or with SHA-1. Level 0 permits keys and signatures
 of any strength, and TLS 1.0 and 1.1, which need SHA-1."""
 
-SOUND_HANDSHAKE = "DEFAULT:@SECLEVEL=2"
-"""The same ciphers, but only keys and signatures with at least 112 bits of security. Used when certificates are
-verified."""
+SECURE_CIPHERS = "DEFAULT:@SECLEVEL=2"
+"""OpenSSL's default ciphers, but only keys and signatures with at least 112 bits of security. Used when certificates
+are verified."""
 
 _LEGACY_SERVER_CONNECT = 0x4
 """SSL_OP_LEGACY_SERVER_CONNECT permits servers without secure renegotiation (RFC 5746). Python 3.12 added the name."""
 
-_TRUST = ssl.VERIFY_X509_TRUSTED_FIRST | ssl.VERIFY_X509_PARTIAL_CHAIN
+_VERIFY_FLAGS = ssl.VERIFY_X509_TRUSTED_FIRST | ssl.VERIFY_X509_PARTIAL_CHAIN
 """The flags that curl uses: a trusted intermediate certificate is enough. VERIFY_X509_STRICT, a default since Python
 3.13, is not used: it refuses private authorities that were created with `openssl req -x509`."""
 
@@ -43,11 +43,11 @@ class Connection(asyncio.Protocol):
     """A connection with only the functions that checks need. asyncio's streams take twice as much CPU time."""
 
     def __init__(self) -> None:
-        self._came = bytearray()
-        self._over = False
+        self._received = bytearray()
+        self._closed = False
         self._paused = False
-        self._why: Exception | None = None
-        self._waits: asyncio.Future[None] | None = None
+        self._error: Exception | None = None
+        self._reader: asyncio.Future[None] | None = None
 
     def write(self, data: bytes) -> None:
         """Sends data without waiting."""
@@ -56,14 +56,14 @@ class Connection(asyncio.Protocol):
     async def read(self) -> bytes:
         """Returns the data received since the last call, and waits if there is none. Empty if the server has closed the
         connection. Raises OSError if the connection was lost."""
-        if not (self._came or self._over):
-            self._waits = asyncio.get_running_loop().create_future()
-            await self._waits
-        if self._why and not self._came:
-            raise self._why
-        data = bytes(self._came)
-        self._came.clear()
-        if self._paused and not self._over:
+        if not (self._received or self._closed):
+            self._reader = asyncio.get_running_loop().create_future()
+            await self._reader
+        if self._error and not self._received:
+            raise self._error
+        data = bytes(self._received)
+        self._received.clear()
+        if self._paused and not self._closed:
             self._paused = False
             self.transport.resume_reading()
         return data
@@ -73,24 +73,24 @@ class Connection(asyncio.Protocol):
         self.transport.abort()
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
-        """See asyncio.Protocol, also for the methods below."""
+        """Called by asyncio, like the two methods below; see asyncio.Protocol."""
         self.transport = cast(asyncio.Transport, transport)  # uvloop's class is not a subclass of it
 
     def data_received(self, data: bytes) -> None:
-        self._came += data
-        if len(self._came) >= MOST and not self._paused:
+        self._received += data
+        if len(self._received) >= MAX_BUFFERED_BYTES and not self._paused:
             self._paused = True
             self.transport.pause_reading()
         self._wake()
 
     def connection_lost(self, exc: Exception | None) -> None:
-        self._over = True
-        self._why = exc
+        self._closed = True
+        self._error = exc
         self._wake()
 
     def _wake(self) -> None:
-        if self._waits and not self._waits.done():
-            self._waits.set_result(None)
+        if self._reader and not self._reader.done():
+            self._reader.set_result(None)
 
 
 async def connect(
@@ -103,18 +103,17 @@ async def connect(
     """
     loop = asyncio.get_running_loop()
     if tls is None:
-        transport, connection = await loop.create_connection(
-            Connection, address, port, local_addr=(source, 0) if source else None
-        )
+        local_address = (source, 0) if source else None
+        transport, connection = await loop.create_connection(Connection, address, port, local_addr=local_address)
     else:
         context = tls_context(tls.verify, alpn)
-        server = name if tls.sni and _fits_handshake(name) else _NO_NAME
+        server = name if tls.sni and _is_valid_sni(name) else _NO_NAME
         try:
             transport, connection = await loop.create_connection(
                 Connection, address, port, ssl=context, server_hostname=server
             )
         except ConnectionError as error:
-            if error.errno is None:  # otherwise there was no connection
+            if error.errno is None:  # with an errno, the TCP connection itself failed
                 raise HungUp(Reason("tls_closed")) from None
             raise
     try:
@@ -125,7 +124,7 @@ async def connect(
     return connection
 
 
-def _fits_handshake(name: str) -> bool:
+def _is_valid_sni(name: str) -> bool:
     """Whether the name can be sent as SNI. Earlier versions accepted host names with an empty or too long label."""
     try:
         name.encode("idna")
@@ -139,11 +138,12 @@ def certificate_left(connection: Connection) -> float | None:
     from cryptography import x509  # a large module that few monitors need
 
     tls = connection.transport.get_extra_info("ssl_object")
-    certificate = tls and tls.getpeercert(binary_form=True)
+    certificate = tls.getpeercert(binary_form=True) if tls else None
     if not certificate:
         return None
     try:
-        return x509.load_der_x509_certificate(certificate).not_valid_after_utc.timestamp() - time.time()
+        expires = x509.load_der_x509_certificate(certificate).not_valid_after_utc
+        return expires.timestamp() - time.time()
     except ValueError:  # the module is stricter than OpenSSL, which accepted the certificate
         return None
 
@@ -157,12 +157,12 @@ def tls_context(verify: bool, alpn: str) -> ssl.SSLContext:
     context = ssl.create_default_context()
     context.set_alpn_protocols([alpn])
     if verify:
-        context.verify_flags = _TRUST
-        context.set_ciphers(SOUND_HANDSHAKE)
+        context.verify_flags = _VERIFY_FLAGS
+        context.set_ciphers(SECURE_CIPHERS)
         return context
     context.check_hostname = False
     context.verify_mode = ssl.CERT_NONE
     context.minimum_version = ssl.TLSVersion.MINIMUM_SUPPORTED
     context.options |= _LEGACY_SERVER_CONNECT
-    context.set_ciphers(ANY_HANDSHAKE)
+    context.set_ciphers(PERMISSIVE_CIPHERS)
     return context

@@ -29,7 +29,7 @@ class HungUp(BadReply):
 
 
 class Unfinished(Exception):
-    """The time ended before a response did. The argument is what has arrived of it, an HttpReply."""
+    """The time limit expired during a response. The argument is the part that has arrived, an HttpReply."""
 
 
 class NoAnswer(Exception):
@@ -55,7 +55,7 @@ _LOCAL_ERRORS = {
     errno.EAFNOSUPPORT: ("no_address_family", LocalCause.NO_ROUTE),
     errno.EPERM: ("not_permitted", LocalCause.NO_ROUTE),
 }
-"""The reason and cause of errors of this machine. Those without a route affect some addresses, others every check."""
+"""The reason and cause of each error of this machine. NO_ROUTE affects some addresses, other causes every check."""
 
 NAME_UNKNOWN = frozenset(
     getattr(socket, name) for name in ("EAI_NONAME", "EAI_NODATA", "EAI_ADDRFAMILY") if hasattr(socket, name)
@@ -66,10 +66,10 @@ They do not show whether the resolver itself or the DNS servers of the name are 
 _UNREACHABLE = (errno.ENETUNREACH, errno.EHOSTUNREACH, errno.ENETDOWN, errno.EHOSTDOWN, errno.EACCES, errno.EINVAL)
 """The system's errors if there is no route, or if a router reported that."""
 
-BREAKS = (ConnectionResetError, ConnectionAbortedError, BrokenPipeError, ssl.SSLEOFError, HungUp)
-"""The exceptions if an established connection was lost."""
+CONNECTION_LOST_ERRORS = (ConnectionResetError, ConnectionAbortedError, BrokenPipeError, ssl.SSLEOFError, HungUp)
+"""The exceptions that mean that an established connection was lost."""
 
-_HANDSHAKE = {
+_HANDSHAKE_ERRORS = {
     "WRONG_VERSION_NUMBER": "port_without_tls",
     "RECORD_LAYER_FAILURE": "port_without_tls",
     "PACKET_LENGTH_TOO_LONG": "port_without_tls",
@@ -82,7 +82,7 @@ _HANDSHAKE = {
 }
 """The reasons for OpenSSL's names of errors. The first four are for a response that is not TLS."""
 
-_CERTIFICATE: Mapping[int, str] = {
+_CERTIFICATE_ERRORS: Mapping[int, str] = {
     9: "certificate_not_yet_valid",
     10: "certificate_expired",
     18: "certificate_self_signed",
@@ -104,7 +104,7 @@ def describe_error(error: Exception) -> Reason:
 
 
 def find_cause(error: BaseException, *kinds: type[Exception]) -> Exception | None:
-    """The first exception of such a kind in the chain of causes. Those of a timeout say what it interrupted."""
+    """The first exception of these types in the chain of causes. The causes of a timeout say what it interrupted."""
     return next((cause for cause in _causes(error) if isinstance(cause, kinds)), None)
 
 
@@ -121,8 +121,10 @@ def _reason(cause: BaseException) -> Reason | None:
         case OSError() if cause.errno in _LOCAL_ERRORS:
             code, local_cause = _LOCAL_ERRORS[cause.errno]
             raise CannotProbe(Reason(code), local_cause) from cause
+        case OSError() if cause.errno in _ERRORS:
+            return Reason(_ERRORS[cause.errno])
         case OSError() if cause.errno is not None:
-            return Reason(_ERRORS[cause.errno]) if cause.errno in _ERRORS else text(os.strerror(cause.errno).lower())
+            return text(os.strerror(cause.errno).lower())
         case ConnectionError():  # raised by asyncio, without errno
             return Reason("connection_lost")
         case BadReply() | NoAnswer():
@@ -135,16 +137,21 @@ def _reason(cause: BaseException) -> Reason | None:
 
 def is_unreachable(error: BaseException) -> bool:
     """Whether the server could not be reached at all. If it refused the connection, it was reached."""
-    return any(isinstance(one, NoAnswer | TimeoutError) or _number(one) in _UNREACHABLE for one in _causes(error))
+    for cause in _causes(error):
+        if isinstance(cause, NoAnswer | TimeoutError) or _system_errno(cause) in _UNREACHABLE:
+            return True
+    return False
 
 
 def has_no_source(error: BaseException) -> bool:
     """Whether this machine had no free port or no source address. The system has the same error for both."""
-    return any(_number(one) == errno.EADDRNOTAVAIL for one in _causes(error))
+    return any(_system_errno(cause) == errno.EADDRNOTAVAIL for cause in _causes(error))
 
 
-def _number(error: BaseException) -> int | None:
-    return error.errno if isinstance(error, OSError) and not isinstance(error, socket.gaierror | ssl.SSLError) else None
+def _system_errno(error: BaseException) -> int | None:
+    if isinstance(error, socket.gaierror | ssl.SSLError):  # these have error numbers of their own
+        return None
+    return error.errno if isinstance(error, OSError) else None
 
 
 def _causes(error: BaseException) -> Iterator[BaseException]:
@@ -158,13 +165,18 @@ def _causes(error: BaseException) -> Iterator[BaseException]:
 
 
 def reason_of_tls_error(error: ssl.SSLError) -> Reason:
-    """Why the handshake failed; OpenSSL's message if that is clear, or unknown here."""
+    """Why the handshake failed. Errors without a reason of their own keep OpenSSL's message."""
     if isinstance(error, ssl.SSLCertVerificationError):
-        code = _CERTIFICATE.get(error.verify_code)
-        name = re.search("'(.+)'", error.verify_message)
-        cause = Reason(code, name=name and name[1]) if code else error.verify_message
-        return Reason("certificate_untrusted", error=cause)
-    name_of_error = getattr(error, "reason", None) or error.strerror or str(error)
-    if code := _HANDSHAKE.get(name_of_error):
+        return Reason("certificate_untrusted", error=_certificate_problem(error))
+    error_name = getattr(error, "reason", None) or error.strerror or str(error)
+    if code := _HANDSHAKE_ERRORS.get(error_name):
         return Reason(code)
-    return Reason("tls_failed", error=name_of_error.replace("_", " ").lower())
+    return Reason("tls_failed", error=error_name.replace("_", " ").lower())
+
+
+def _certificate_problem(error: ssl.SSLCertVerificationError) -> Reason | str:
+    code = _CERTIFICATE_ERRORS.get(error.verify_code)
+    if not code:
+        return error.verify_message
+    quoted_name = re.search("'(.+)'", error.verify_message)
+    return Reason(code, name=quoted_name[1] if quoted_name else None)

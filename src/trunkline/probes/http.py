@@ -32,7 +32,7 @@ DEFAULT_HEADERS = {"User-Agent": "trunkline", "Accept": "*/*", "Accept-Encoding"
 CONNECT_DELAY = 0.25
 """Seconds after which the next address of another host is tried as well, as RFC 8305 section 5 recommends."""
 
-_SAFE = "".join(map(chr, range(0x21, 0x7F)))
+_URL_CHARACTERS = "".join(map(chr, range(0x21, 0x7F)))
 """Characters that a URL contains unchanged; all others are percent-encoded."""
 
 
@@ -49,29 +49,30 @@ class _Hop:
     name: str
     port: int
     address: str | None
-    ask: HttpRequest
+    request: HttpRequest
 
 
-async def request(ask: HttpRequest, target: Target) -> HttpReply:
+async def send_request(request: HttpRequest, target: Target) -> HttpReply:
     """The response after all redirects. Its latency is measured from the first request.
 
     Raises an exception if there is no valid response. The caller sets a time limit for the whole request.
     """
-    if ask.header_env:
-        ask = replace(ask, headers={**ask.headers, **headers_from(os.environ, ask.header_env)})
-    if ask.redirects:  # the body of a redirect is not needed
-        ask = replace(ask, enough=partial(_is_redirect_or, ask.enough))
+    if request.header_env:
+        request = replace(request, headers={**request.headers, **headers_from(os.environ, request.header_env)})
+    if request.redirects:  # the body of a redirect is not needed
+        request = replace(request, enough=partial(_is_redirect_or, request.enough))
     began = monotonic()
-    first = hop = _first(ask, target, await target.address())
-    for _ in range(1 + ask.redirects):
+    first = _first_hop(request, target, await target.address())
+    hop = first
+    for _ in range(1 + request.redirects):
         try:
             reply = await _send(hop, target, began)
         except Unprocessed:  # repeating it is safe (RFC 9113 section 8.7)
             reply = await _send(hop, target, began)
-        if not ask.redirects or not _is_redirect(reply):
+        if not request.redirects or not _is_redirect(reply):
             return reply
-        hop = _next(hop, first, reply)
-    raise BadReply(Reason("redirects", count=ask.redirects))
+        hop = _next_hop(hop, first, reply)
+    raise BadReply(Reason("redirects", count=request.redirects))
 
 
 def _is_redirect(reply: HttpReply) -> bool:
@@ -94,18 +95,19 @@ def headers_from(environment: Mapping[str, str], variables: Mapping[str, str]) -
 
 
 async def _send(hop: _Hop, target: Target, began: float) -> HttpReply:
-    ask = hop.ask
-    connection = await _connect(hop, target, "h2" if ask.http2 else "http/1.1")
+    request = hop.request
+    connection = await _connect(hop, target, "h2" if request.http2 else "http/1.1")
     try:
-        if ask.http2:
+        if request.http2:
             from trunkline.probes import http2  # few monitors use it
 
-            headers = [(":scheme", hop.scheme), (":authority", hop.host), *ask.headers.items()]
-            reply = await http2.exchange(connection, ask, headers, began)
+            headers = [(":scheme", hop.scheme), (":authority", hop.host), *request.headers.items()]
+            reply = await http2.exchange(connection, request, headers, began)
         else:
-            headers = [("Host", hop.host), *_with_defaults(ask.headers, decode=ask.read > 0).items()]
-            reply = await http1.exchange(connection, ask, headers, began)
-        if ask.tls is not None and ask.tls.read_expiry:
+            fields = _with_defaults(request.headers, decode=request.read > 0)
+            headers = [("Host", hop.host), *fields.items()]
+            reply = await http1.exchange(connection, request, headers, began)
+        if request.tls is not None and request.tls.read_expiry:
             return replace(reply, certificate_left=certificate_left(connection))
         return reply
     finally:
@@ -116,84 +118,101 @@ async def _connect(hop: _Hop, target: Target, alpn: str) -> Connection:
     """The connection to the first address of the host that accepts one."""
     addresses = [hop.address] if hop.address else await target.addresses_of(hop.name)
     if len(addresses) == 1:
-        return await connect(addresses[0], hop.port, hop.ask.tls, hop.name, alpn)
+        return await connect(addresses[0], hop.port, hop.request.tls, hop.name, alpn)
 
     async def attempt(address: str, waited: float) -> Connection | Exception:
         try:
-            return await connect(address, hop.port, hop.ask.tls, hop.name, alpn)
+            return await connect(address, hop.port, hop.request.tls, hop.name, alpn)
         except Exception as error:
             return error
 
-    found = await try_in_turn(addresses, attempt, lambda one: isinstance(one, Connection), CONNECT_DELAY, _close)
-    *_, last = found.values()
+    results = await try_in_turn(addresses, attempt, _is_connected, CONNECT_DELAY, _close)
+    *_, last = results.values()
     if isinstance(last, Connection):
         return last
-    raise ExceptionGroup("no address works", [one for one in found.values() if isinstance(one, Exception)])
+    errors = [result for result in results.values() if isinstance(result, Exception)]
+    raise ExceptionGroup("no address works", errors)
 
 
-def _close(found: Connection | Exception) -> None:
-    if isinstance(found, Connection):
-        found.close()
+def _is_connected(result: Connection | Exception) -> bool:
+    return isinstance(result, Connection)
+
+
+def _close(result: Connection | Exception) -> None:
+    if isinstance(result, Connection):
+        result.close()
 
 
 def _with_defaults(headers: Mapping[str, str], decode: bool) -> Mapping[str, str]:
     """The monitor's headers and the default ones that it does not set.
 
-    With `decode`, only encodings are accepted that can be decoded here.
+    With `decode`, only encodings that this module can decode are accepted.
     """
     if not headers:
         return DEFAULT_HEADERS
-    given = {name.lower() for name in headers}
-    sent = {
-        name: only_decoded(value) if decode and name.lower() == "accept-encoding" else value
-        for name, value in headers.items()
-    }
-    return {name: value for name, value in DEFAULT_HEADERS.items() if name.lower() not in given} | sent
+    overridden = {name.lower() for name in headers}
+    combined = {name: value for name, value in DEFAULT_HEADERS.items() if name.lower() not in overridden}
+    for name, value in headers.items():
+        if decode and name.lower() == "accept-encoding":
+            value = only_decoded(value)
+        combined[name] = value
+    return combined
 
 
-def _first(ask: HttpRequest, target: Target, address: str) -> _Hop:
-    scheme = "https" if ask.tls else "http"
-    host = ask.host
+def _first_hop(request: HttpRequest, target: Target, address: str) -> _Hop:
+    scheme = "https" if request.tls else "http"
+    host = request.host
     name = target.endpoint
     if host is None:
-        host = f"[{name}]" if ":" in name else name
-        host += "" if target.port == DEFAULT_PORT[scheme] else f":{target.port}"
+        host = _bracketed(name)
+        if target.port != DEFAULT_PORT[scheme]:
+            host += f":{target.port}"
     else:
         name = urlsplit(f"//{host}").hostname or name
-    return _Hop(scheme, host, name, target.port, address, ask)
+    return _Hop(scheme, host, name, target.port, address, request)
 
 
-def _next(hop: _Hop, first: _Hop, reply: HttpReply) -> _Hop:
+def _next_hop(hop: _Hop, first: _Hop, reply: HttpReply) -> _Hop:
     """The request to the target of a redirect (RFC 9110 section 15.4).
 
     It goes to the checked endpoint if the host is the same as in the first request; other hosts are resolved.
 
     The monitor's headers and body may contain secrets. They are not sent to other hosts, nor from HTTPS to HTTP.
     """
-    location = quote(reply.headers["location"].encode("latin-1"), safe=_SAFE)
+    location = quote(reply.headers["location"].encode("latin-1"), safe=_URL_CHARACTERS)
     try:
-        url = urlsplit(urljoin(f"{hop.scheme}://{hop.host}{hop.ask.target}", location))
-        default = DEFAULT_PORT[url.scheme]
+        url = urlsplit(urljoin(f"{hop.scheme}://{hop.host}{hop.request.target}", location))
+        default_port = DEFAULT_PORT[url.scheme]
         host, name = _host_of(url)
         is_same_server = url.scheme == hop.scheme and host == hop.host
-        port = hop.port if is_same_server else url.port or default  # the Host header may not have the real port
+        port = hop.port if is_same_server else (url.port or default_port)  # the Host header may not have the real port
     except (KeyError, ValueError):
         raise BadReply(Reason("redirect_invalid")) from None
     if not name:
         raise BadReply(Reason("redirect_without_host"))
     is_first_host = name == first.name
-    trusted = is_first_host and hop.ask.headers is first.ask.headers and (url.scheme == "https" or hop.scheme == "http")
-    method = hop.ask.method
-    becomes_get = method == "POST" if reply.status in (301, 302) else reply.status == 303 and method != "HEAD"
-    ask = replace(
-        hop.ask,
-        target=(url.path or "/") + (f"?{url.query}" if url.query else ""),
-        method="GET" if becomes_get else method,
-        tls=(first.ask.tls or TlsOptions()) if url.scheme == "https" else None,
-        headers=first.ask.headers if trusted else {},
-        body=hop.ask.body if trusted and not becomes_get else b"",
+    has_original_headers = hop.request.headers is first.request.headers
+    is_downgrade = hop.scheme == "https" and url.scheme == "http"
+    trusted = is_first_host and has_original_headers and not is_downgrade
+    becomes_get = _becomes_get(hop.request.method, reply.status)
+    path = url.path or "/"
+    tls = first.request.tls or TlsOptions()
+    request = replace(
+        hop.request,
+        target=f"{path}?{url.query}" if url.query else path,
+        method="GET" if becomes_get else hop.request.method,
+        tls=tls if url.scheme == "https" else None,
+        headers=first.request.headers if trusted else {},
+        body=hop.request.body if trusted and not becomes_get else b"",
     )
-    return _Hop(url.scheme, host, name, port, first.address if is_first_host else None, ask)
+    return _Hop(url.scheme, host, name, port, first.address if is_first_host else None, request)
+
+
+def _becomes_get(method: str, status: int) -> bool:
+    """Whether a redirect with this status changes the method to GET."""
+    if status in (301, 302):
+        return method == "POST"
+    return status == 303 and method != "HEAD"
 
 
 def _host_of(url: SplitResult) -> tuple[str, str]:
@@ -202,4 +221,12 @@ def _host_of(url: SplitResult) -> tuple[str, str]:
     plain = unquote(written)
     normal = normal_host_name(plain)
     name = written if normal == plain else normal
-    return (f"[{name}]" if ":" in name else name) + (f":{url.port}" if url.port else ""), name
+    host = _bracketed(name)
+    if url.port:
+        host += f":{url.port}"
+    return host, name
+
+
+def _bracketed(name: str) -> str:
+    """A host as it is written in a URL: an IPv6 address stands in brackets."""
+    return f"[{name}]" if ":" in name else name

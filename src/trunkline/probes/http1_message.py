@@ -21,30 +21,31 @@ _BLANK_LINE = re.compile(rb"\n\r{0,2}\n")
 _BLANK_LINE_SIZE = 4
 
 _FOLDED = (" ", "\t")
-"""Lines that begin so continue the one before them (RFC 9112 section 5.2)."""
+"""A line that begins with one of these continues the previous line (RFC 9112 section 5.2)."""
 
-_LISTS = ("content-length", "transfer-encoding")
+_FRAMING_HEADERS = ("content-length", "transfer-encoding")
 """Headers that frame the body. If they are repeated, all their values count (RFC 9110 section 5.3)."""
 
-MAX_SHOWN = 50
+MAX_QUOTED_LENGTH = 50
 """Maximum number of characters of a response that a reason quotes."""
 
 TLS_RECORDS = (b"\x15\x03", b"\x16\x03")
-"""An alert, and a handshake (RFC 8446 section 5.1)."""
+"""The first bytes of a TLS alert and of a TLS handshake (RFC 8446 section 5.1)."""
 
 _SIZE_LINE = re.compile(rb"(?:\r?\n)?([0-9A-Fa-f]{1,16})[ \t]*(?:;[^\n]*)?\r*\n")
 """The size of a chunk in hexadecimal digits, and extensions. The line end after the chunk before it comes first."""
 
-LONGEST_SIZE_LINE = 16_384
+MAX_SIZE_LINE_BYTES = 16_384
 """Maximum number of bytes of the line with the size of a chunk, including its extensions."""
 
-NO_BODY = (204, 304)
+STATUSES_WITHOUT_BODY = (204, 304)
 
 
 class Head(NamedTuple):
-    """The names of `headers` are in lower case; of several with the same name the last one counts.
+    """The status and headers of a response.
 
-    `length` is that of the body; None if the body is `chunked`, or ends with the connection.
+    The names of `headers` are in lower case; of several with the same name the last one counts. `length` is the size of
+    the body; None if the body is `chunked`, or ends with the connection.
     """
 
     status: int
@@ -54,14 +55,14 @@ class Head(NamedTuple):
 
 
 def end_of_head(data: bytes | bytearray, start: int) -> int:
-    """Where the body begins; 0 if the head is not complete. The data before `start` was searched before."""
-    found = _BLANK_LINE.search(data, max(0, start - _BLANK_LINE_SIZE))
-    return found.end() if found else 0
+    """Where the body begins; 0 if the head is not complete. The data before `start` has been searched already."""
+    blank_line = _BLANK_LINE.search(data, max(0, start - _BLANK_LINE_SIZE))
+    return blank_line.end() if blank_line else 0
 
 
 def refuse_other_protocol(data: bytes | bytearray) -> None:
-    """Raises BadReply if a response that begins so is not HTTP. It need not be complete, because servers of other
-    protocols may send a greeting and wait."""
+    """Raises BadReply if the first bytes of a response are not HTTP. The response need not be complete, because servers
+    of other protocols may send a greeting and wait."""
     if data.startswith(TLS_RECORDS):
         raise BadReply(Reason("port_speaks_tls"))
     if not b"HTTP/".startswith(data[:5].upper()):
@@ -69,13 +70,13 @@ def refuse_other_protocol(data: bytes | bytearray) -> None:
 
 
 def read_head(data: bytes | bytearray) -> Head:
-    """Raises BadReply if the head is invalid or ambiguous."""
+    """Parses the status line and the headers; raises BadReply if they are invalid or ambiguous."""
     status_line, *lines = data.decode("latin-1").split("\n")
-    found = _STATUS_LINE.match(status_line)
-    if not found:
+    match = _STATUS_LINE.match(status_line)
+    if not match:
         refuse_other_protocol(data)
         raise BadReply(Reason("not_http_start"))
-    status = int(found[1])
+    status = int(match[1])
     headers = _headers(lines)
     if "chunked" in headers.get("transfer-encoding", "").lower():
         return Head(status, headers, None, chunked=True)
@@ -86,16 +87,18 @@ def _headers(lines: Iterable[str]) -> dict[str, str]:
     headers: dict[str, str] = {}
     name = ""
     for line in lines:
-        before, colon, value = line.partition(":")
-        if colon and before[:1] not in _FOLDED:
-            name = before.strip().lower()
-            value = value.strip()
-            headers[name] = f"{headers[name]}, {value}" if name in headers and name in _LISTS else value
-        elif line[:1] in _FOLDED:
+        raw_name, colon, value = line.partition(":")
+        if line.startswith(_FOLDED):
             if name:
                 headers[name] = f"{headers[name]} {line.strip()}"
+        elif colon:
+            name = raw_name.strip().lower()
+            value = value.strip()
+            if name in headers and name in _FRAMING_HEADERS:
+                value = f"{headers[name]}, {value}"
+            headers[name] = value
         elif line.strip():
-            raise _not_http("header_without_colon", repr(line.strip()[:MAX_SHOWN]))
+            raise _not_http("header_without_colon", repr(line.strip()[:MAX_QUOTED_LENGTH]))
     return headers
 
 
@@ -105,22 +108,24 @@ def _length(written: str | None) -> int | None:
         return None
     if written.isdecimal():
         return int(written)
-    found = [_LENGTH.match(one) for one in written.split(",")]
-    lengths = {int(one[1]) for one in found if one}
-    if None in found:
-        raise _not_http("invalid_length", repr(written[:MAX_SHOWN]))
+    lengths = set()
+    for value in written.split(","):
+        match = _LENGTH.match(value)
+        if not match:
+            raise _not_http("invalid_length", repr(written[:MAX_QUOTED_LENGTH]))
+        lengths.add(int(match[1]))
     if len(lengths) > 1:
-        raise _not_http("different_lengths", written[:MAX_SHOWN])
+        raise _not_http("different_lengths", written[:MAX_QUOTED_LENGTH])
     return lengths.pop()
 
 
 def body_of(head: Head, method: str) -> _Sized | _Chunked:
     """The body of a response to a request with that method.
 
-    `take` returns its part of the next data from the server, and raises BadReply if the framing is invalid. `is_whole`:
-    it has ended. `needs_end`: if the connection is closed before, it is cut short.
+    `take` returns the body's part of the next data from the server, and raises BadReply if the framing is invalid.
+    `is_whole` says that the body has ended. With `needs_end`, a body is cut short if the connection closes before.
     """
-    if method == "HEAD" or head.status in NO_BODY:
+    if method == "HEAD" or head.status in STATUSES_WITHOUT_BODY:
         return _Sized(0)
     return _Chunked() if head.chunked else _Sized(head.length)
 
@@ -136,47 +141,50 @@ class _Sized:
     def take(self, data: bytes) -> bytes:
         if self._left is None:
             return data
-        found = data[: self._left]
-        self._left -= len(found)
+        part = data[: self._left]
+        self._left -= len(part)
         self.is_whole = not self._left
-        return found
+        return part
 
 
 class _Chunked:
     """A body in chunks, each with its size. What follows the last one is not read."""
 
     def __init__(self) -> None:
-        self._rest, self._left = b"", 0
-        """The beginning of a line with a size; the bytes that are left of the present chunk."""
+        self._rest = b""  # the beginning of an incomplete size line
+        self._left = 0  # the bytes that are left of the current chunk
         self.is_whole = False
         self.needs_end = True
 
     def take(self, data: bytes) -> bytes:
         data = self._rest + data
-        at = 0
-        found: list[bytes] = []
-        while at < len(data) and not self.is_whole:
+        position = 0
+        parts: list[bytes] = []
+        while position < len(data) and not self.is_whole:
             if not self._left:
-                if not (line := _SIZE_LINE.match(data, at)):
-                    if not found:  # otherwise what has arrived is judged first
-                        _require_size_line(data[at:])
+                size_line = _SIZE_LINE.match(data, position)
+                if not size_line:
+                    if not parts:  # otherwise the content that has arrived is judged first
+                        _require_size_line(data[position:])
                     break
-                self._left = int(line[1], 16)
-                at = line.end()
-                self.is_whole = not self._left
-            found.append(data[at : at + self._left])
-            self._left -= len(found[-1])
-            at += len(found[-1])
-        self._rest = data[at:]
-        return b"".join(found)
+                self._left = int(size_line[1], 16)
+                position = size_line.end()
+                self.is_whole = self._left == 0
+            part = data[position : position + self._left]
+            parts.append(part)
+            self._left -= len(part)
+            position += len(part)
+        self._rest = data[position:]
+        return b"".join(parts)
 
 
 def _require_size_line(data: bytes) -> None:
-    """Raises BadReply if no such line can begin so."""
+    """Raises BadReply if the data cannot be the beginning of a size line."""
     line = data.lstrip(b"\r\n")
-    if b"\n" in line or len(data) > LONGEST_SIZE_LINE:
-        raise _not_http("invalid_chunk_size", repr(line.rstrip()[:MAX_SHOWN])[1:])
+    if b"\n" in line or len(data) > MAX_SIZE_LINE_BYTES:
+        quoted = repr(line.rstrip()[:MAX_QUOTED_LENGTH]).removeprefix("b")
+        raise _not_http("invalid_chunk_size", quoted)
 
 
-def _not_http(code: str, given: str) -> BadReply:
-    return BadReply(Reason("not_http", error=Reason(code, given=given)))
+def _not_http(code: str, excerpt: str) -> BadReply:
+    return BadReply(Reason("not_http", error=Reason(code, given=excerpt)))

@@ -24,38 +24,44 @@ from trunkline.probes.http1_message import TLS_RECORDS
 from trunkline.reasons.reason import Reason
 
 STREAM = 1
-HEADER = 9
+FRAME_HEADER_BYTES = 9
 """Bytes of a frame's header: length in three, type, flags, stream in four (RFC 9113 section 4.1)."""
 
-LONGEST_FRAME = 16_384
+MAX_FRAME_BYTES = 16_384
 """Maximum payload of a frame in bytes. This is the default; we do not allow the server more."""
 
-SETTINGS, GOAWAY = 4, 7
-"""Frame types."""
+# Frame types.
+SETTINGS = 4
+GOAWAY = 7
 
 
-async def exchange(connection: Connection, ask: HttpRequest, headers: list[tuple[str, str]], began: float) -> HttpReply:
-    """The whole response including trailers, or its beginning as soon as the body has `ask.read` bytes.
+async def exchange(
+    connection: Connection, request: HttpRequest, headers: list[tuple[str, str]], began: float
+) -> HttpReply:
+    """The whole response including trailers, or its beginning as soon as the body has `request.read` bytes.
 
     The body of the request must fit into one frame (16 KiB). Raises BadReply if the response is invalid, and
     Unprocessed if the request can be repeated.
     """
     http = _client()
-    http.send_headers(STREAM, [(":method", ask.method), (":path", ask.target), *headers], end_stream=not ask.body)
-    if ask.body:
-        http.send_data(STREAM, ask.body, end_stream=True)
-    reply = _Reply(ask.read, began)
+    http.send_headers(
+        STREAM, [(":method", request.method), (":path", request.target), *headers], end_stream=not request.body
+    )
+    if request.body:
+        http.send_data(STREAM, request.body, end_stream=True)
+    reply = _Reply(request.read, began)
     frames = _Frames()
     while not reply.complete:
         connection.write(http.data_to_send())
-        if not (data := await connection.read()):
+        data = await connection.read()
+        if not data:
             raise HungUp(Reason("hung_up"))
         for frame in frames.split(data):
             _receive(http, frame, reply)
             if reply.complete:  # an error after the needed part does not matter
                 break
     status = int(reply.headers.get(":status", 0))
-    return HttpReply(status, reply.latency, reply.headers, bytes(reply.body[: ask.read]), reply.trailers)
+    return HttpReply(status, reply.latency, reply.headers, bytes(reply.body[: request.read]), reply.trailers)
 
 
 def _client() -> H2Connection:
@@ -71,8 +77,11 @@ def _client() -> H2Connection:
 
 
 def _receive(http: H2Connection, frame: bytes, reply: _Reply) -> None:
-    if frame[3] == GOAWAY and len(frame) >= HEADER + 8:
-        _shutdown(last_stream=int.from_bytes(frame[9:13]) & 0x7FFF_FFFF, code=int.from_bytes(frame[13:17]))
+    frame_type = frame[3]
+    if frame_type == GOAWAY and len(frame) >= FRAME_HEADER_BYTES + 8:
+        last_stream = int.from_bytes(frame[9:13]) & 0x7FFF_FFFF  # the highest bit is reserved
+        error_code = int.from_bytes(frame[13:17])
+        _shutdown(last_stream, error_code)
         return
     try:
         events = http.receive_data(frame)
@@ -103,14 +112,15 @@ class _Frames:
         """Adds data, and returns the frames that are complete."""
         self._data += data
         self._check_greeting()
-        while len(self._data) >= HEADER:
+        while len(self._data) >= FRAME_HEADER_BYTES:
             length = int.from_bytes(self._data[:3])
-            if length > LONGEST_FRAME:
+            if length > MAX_FRAME_BYTES:
                 raise BadReply(Reason("http2_long_frame"))
-            if len(self._data) < HEADER + length:
+            frame_size = FRAME_HEADER_BYTES + length
+            if len(self._data) < frame_size:
                 return
-            frame = bytes(self._data[: HEADER + length])
-            del self._data[: HEADER + length]
+            frame = bytes(self._data[:frame_size])
+            del self._data[:frame_size]
             yield frame
 
     def _check_greeting(self) -> None:
@@ -161,5 +171,6 @@ class _Reply:
 
 def _error_name(code: int | None) -> str:
     """The name of an error code; its number if it has none."""
-    known = {one.value: one.name for one in ErrorCodes}
-    return known.get(code or 0, str(code)).replace("_", " ").lower()
+    names = {error.value: error.name for error in ErrorCodes}
+    name = names.get(code or 0, str(code))
+    return name.replace("_", " ").lower()

@@ -24,17 +24,17 @@ class LocalCause(StrEnum):
     MEMORY = "memory"
 
 
-WANTED = 65_536
+WANTED_DESCRIPTORS = 65_536
 """The soft limit to set. The default is low only for programs that use select()."""
 
-RESERVED = 16
+RESERVED_DESCRIPTORS = 16
 """Descriptors that checks do not use, so that the API, alerts and the store still work when all others are in use."""
 
 
 def raise_descriptor_limit() -> None:
     """Raises the soft limit of this process as far as the system allows."""
     soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
-    wanted = WANTED if hard == resource.RLIM_INFINITY else min(hard, WANTED)
+    wanted = WANTED_DESCRIPTORS if hard == resource.RLIM_INFINITY else min(hard, WANTED_DESCRIPTORS)
     if soft != resource.RLIM_INFINITY and soft < wanted:
         resource.setrlimit(resource.RLIMIT_NOFILE, (wanted, hard))
 
@@ -45,5 +45,5 @@ def require_unreserved(descriptor: int) -> None:
     The system assigns the lowest free number, so a high number means that nearly all are in use.
     """
     limit, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
-    if limit != resource.RLIM_INFINITY and descriptor >= limit - RESERVED:
+    if limit != resource.RLIM_INFINITY and descriptor >= limit - RESERVED_DESCRIPTORS:
         raise CannotProbe(Reason("no_descriptors"), LocalCause.DESCRIPTORS)

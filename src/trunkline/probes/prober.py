@@ -21,7 +21,7 @@ from trunkline.documents.monitors.requests import HttpReply, HttpRequest, PingRe
 from trunkline.errors import CannotProbe
 from trunkline.health.observation import Observation
 from trunkline.probes.errors import (
-    BREAKS,
+    CONNECTION_LOST_ERRORS,
     BadReply,
     NoAnswer,
     Unfinished,
@@ -30,7 +30,7 @@ from trunkline.probes.errors import (
     has_no_source,
     is_unreachable,
 )
-from trunkline.probes.http import request
+from trunkline.probes.http import send_request
 from trunkline.probes.local_cause import LocalCause
 from trunkline.probes.target import Target, family_of, try_in_turn
 from trunkline.probes.time_limit import TimeLimit
@@ -39,16 +39,16 @@ from trunkline.reasons.reason import Reason, reason_of, several
 from trunkline.runtime.destinations import DEFAULT, Destinations
 from trunkline.runtime.logs import log
 
-GAP = 1.0
+REFERENCE_TEST_GAP = 1.0
 """Minimum seconds between two tests of the references. All checks that fail in between share the next one."""
 
-TIMEOUT = 1.0
+REFERENCE_TIMEOUT = 1.0
 """Seconds within which a reference has to respond."""
 
-PACKETS = 2
+REFERENCE_PACKETS = 2
 """Number of packets of a ping. One reply is enough."""
 
-_DISCARD = 9
+_DISCARD_PORT = 9
 """Any port works, because nothing is sent."""
 
 
@@ -71,7 +71,7 @@ class NetworkProber:
     """
 
     def __init__(self, references: Iterable[tuple[str, int | None]] = (), destinations: Destinations = DEFAULT) -> None:
-        self._references = References([Reference(*one) for one in references])
+        self._references = References([Reference(address, port) for address, port in references])
         self._destinations = destinations
 
     async def check(self, monitor: Monitor, endpoint: str, port: int | None) -> Observation:
@@ -80,13 +80,16 @@ class NetworkProber:
         if actual_port is None and monitor.takes_port:
             raise CannotProbe(Reason("no_port", monitor=monitor.name))
         target = Target(endpoint, actual_port or 0, monitor.ip_version, self._destinations)
-        found = await (_check_name if target.is_name else _check_address)(monitor, target, monitor.timeout)
-        if found.is_unreachable:
+        if target.is_name:
+            outcome = await _check_name(monitor, target, monitor.timeout)
+        else:
+            outcome = await _check_address(monitor, target, monitor.timeout)
+        if outcome.is_unreachable:
             await self._references.require_answer()
-        return found.observation
+        return outcome.observation
 
 
-class _Found(NamedTuple):
+class _Outcome(NamedTuple):
     """The result of a check. `is_unreachable`: there was no sign of the server, so the network of this machine may be
     the cause."""
 
@@ -94,137 +97,148 @@ class _Found(NamedTuple):
     is_unreachable: bool = False
 
 
-async def _check_name(monitor: Monitor, target: Target, within: float) -> _Found:
+async def _check_name(monitor: Monitor, target: Target, seconds: float) -> _Outcome:
     """Checks the addresses of a domain name until one passes. Each of them has an equal share of the first half of the
     time, before the next one is checked as well."""
-    limit = TimeLimit(within)
+    limit = TimeLimit(seconds)
     began = monotonic()
     try:
         async with limit:
             addresses = await target.addresses_of(target.endpoint)
     except Exception as error:
-        return _Found(Observation(False, describe_error(error)))
-    left = max(0.0, within - (monotonic() - began - limit.lost))
+        return _Outcome(Observation(False, describe_error(error)))
+    elapsed = monotonic() - began - limit.lost
+    remaining = max(0.0, seconds - elapsed)
     if len(addresses) == 1:
-        return await _check_address(monitor, replace(target, chosen=addresses[0]), left)
+        return await _check_address(monitor, replace(target, chosen=addresses[0]), remaining)
 
-    async def attempt(address: str, waited: float) -> _Found | CannotProbe:
+    async def attempt(address: str, waited: float) -> _Outcome | CannotProbe:
         try:
-            return await _check_address(monitor, replace(target, chosen=address), left - waited)
+            return await _check_address(monitor, replace(target, chosen=address), remaining - waited)
         except CannotProbe as error:
             return error
 
-    return _summary(await try_in_turn(addresses, attempt, _passes, left / 2 / len(addresses)))
+    delay = remaining / 2 / len(addresses)
+    results = await try_in_turn(addresses, attempt, _passes, delay)
+    return _summary(results)
 
 
-def _passes(found: _Found | CannotProbe | None) -> bool:
-    return isinstance(found, _Found) and found.observation.ok
+def _passes(result: _Outcome | CannotProbe | None) -> bool:
+    return isinstance(result, _Outcome) and result.observation.ok
 
 
-def _summary(results: Mapping[str, _Found | CannotProbe | None]) -> _Found:
-    """The result for a name from those of its addresses; see try_in_turn. Addresses that this machine has no route to
-    count only if there are no others."""
+def _summary(results: Mapping[str, _Outcome | CannotProbe | None]) -> _Outcome:
+    """The outcome for a name from the results of its addresses; see try_in_turn.
+
+    Addresses that this machine has no route to count only if there are no others.
+    """
     *_, last = results.values()
-    unable = [one for one in results.values() if isinstance(one, CannotProbe)]
-    if isinstance(last, _Found) and last.observation.ok:
-        failures = _by_cause({address: found for address, found in results.items() if found is not last})
-        return _Found(replace(last.observation, reason=several([last.observation.reason, *failures])))
-    if lacking := [one for one in unable if one.cause != LocalCause.NO_ROUTE or len(unable) == len(results)]:
-        raise lacking[0]
-    is_unreachable = all(one.is_unreachable for one in results.values() if isinstance(one, _Found))
-    return _Found(Observation(False, several(_by_cause(results))), is_unreachable)
+    if isinstance(last, _Outcome) and last.observation.ok:
+        failures = {address: result for address, result in results.items() if result is not last}
+        reason = several([last.observation.reason, *_failure_reasons(failures)])
+        return _Outcome(replace(last.observation, reason=reason))
+    local_errors = [result for result in results.values() if isinstance(result, CannotProbe)]
+    none_was_checked = len(local_errors) == len(results)
+    for error in local_errors:
+        if none_was_checked or error.cause != LocalCause.NO_ROUTE:
+            raise error
+    outcomes = [result for result in results.values() if isinstance(result, _Outcome)]
+    all_unreachable = all(outcome.is_unreachable for outcome in outcomes)
+    return _Outcome(Observation(False, several(_failure_reasons(results))), all_unreachable)
 
 
-def _by_cause(results: Mapping[str, _Found | CannotProbe | None]) -> Sequence[Reason]:
-    """Why addresses failed, each reason once."""
-    addresses = defaultdict[Reason, list[str]](list)
-    for address, found in results.items():
-        match found:
-            case _Found():
-                reason = found.observation.reason
+def _failure_reasons(results: Mapping[str, _Outcome | CannotProbe | None]) -> Sequence[Reason]:
+    """Why addresses failed: each reason once, with its addresses."""
+    by_reason: defaultdict[Reason, list[str]] = defaultdict(list)
+    for address, result in results.items():
+        match result:
+            case _Outcome():
+                reason = result.observation.reason
             case CannotProbe():
-                reason = reason_of(found)
+                reason = reason_of(result)
             case _:
                 reason = Reason("no_answer_yet")
-        addresses[reason].append(address)
-    return [Reason("at_addresses", addresses=tuple(found), cause=reason) for reason, found in addresses.items()]
+        by_reason[reason].append(address)
+    return [Reason("at_addresses", addresses=tuple(addresses), cause=reason) for reason, addresses in by_reason.items()]
 
 
-async def _check_address(monitor: Monitor, target: Target, within: float) -> _Found:
+async def _check_address(monitor: Monitor, target: Target, seconds: float) -> _Outcome:
     """Checks one address. Raises CannotProbe if there is evidence that this machine is the cause of a failure."""
-    limit = TimeLimit(within)
+    limit = TimeLimit(seconds)
     try:
-        return _Found(await _check(monitor, target, limit, within))
+        return _Outcome(await _check(monitor, target, limit, seconds))
     except CannotProbe:
         raise
     except TimeoutError as error:
-        if reason := find_cause(error, CannotProbe, BadReply):
-            return _Found(Observation(False, describe_error(reason)))
-        found = Reason("no_answer", seconds=monitor.timeout)
+        if cause := find_cause(error, CannotProbe, BadReply):
+            return _Outcome(Observation(False, describe_error(cause)))
+        reason = Reason("no_answer", seconds=monitor.timeout)
     except Exception as error:
         if has_no_source(error):
             require_route(await target.address())
-        found = describe_error(error)
-        if limit.paused and find_cause(error, *BREAKS):
-            raise CannotProbe(Reason("process_paused", cause=found)) from error
+        reason = describe_error(error)
+        if limit.paused and find_cause(error, *CONNECTION_LOST_ERRORS):
+            raise CannotProbe(Reason("process_paused", cause=reason)) from error
         if not is_unreachable(error):
-            return _Found(Observation(False, found))
+            return _Outcome(Observation(False, reason))
     require_route(await target.address())
-    return _Found(Observation(False, found), is_unreachable=True)
+    return _Outcome(Observation(False, reason), is_unreachable=True)
 
 
-async def _check(monitor: Monitor, target: Target, limit: TimeLimit, within: float) -> Observation:
+async def _check(monitor: Monitor, target: Target, limit: TimeLimit, seconds: float) -> Observation:
     """Sends the request with the function for its type. Raises NoAnswer if there is no response and the monitor expects
     one.
 
     Ping and UDP apply the time limit themselves, because a missing response can be a valid result there.
     """
-    match ask := monitor.request(secrets.randbits(16)):
+    request = monitor.request(secrets.randbits(16))
+    match request:
         case PingRequest():
-            echoed = await echo(ask.packets, target, within)
-            finding = ask.judge(echoed)
+            echoed = await echo(request.packets, target, seconds)
+            finding = request.judge(echoed)
             latency = echoed.latency
         case UdpRequest():
-            datagram = await exchange(ask.payload, target, within)
-            finding = ask.judge(datagram)
+            datagram = await exchange(request.payload, target, seconds)
+            finding = request.judge(datagram)
             latency = datagram.latency
         case TcpRequest():
             async with limit:
                 connected = await connect(target)
-            finding = ask.judge(connected)
+            finding = request.judge(connected)
             latency = connected.latency
         case HttpRequest():
-            reply = await _response(ask, target, limit)
-            finding = ask.judge(reply)
+            reply = await _response(request, target, limit)
+            finding = request.judge(reply)
             latency = reply.latency
         case _:
-            raise CannotProbe(Reason("no_transport", protocol=monitor.protocol, kind=type(ask).__name__))
+            raise CannotProbe(Reason("no_transport", protocol=monitor.protocol, kind=type(request).__name__))
     if latency is None and not finding.ok:
         raise NoAnswer(finding.reason)
     return Observation(finding.ok, finding.reason, latency)
 
 
-async def _response(ask: HttpRequest, target: Target, limit: TimeLimit) -> HttpReply:
-    """The response, or what has arrived of it in time."""
+async def _response(request: HttpRequest, target: Target, limit: TimeLimit) -> HttpReply:
+    """The response, or the part of it that has arrived in time."""
     try:
         async with limit:
-            return await request(ask, target)
+            return await send_request(request, target)
     except TimeoutError as error:
         if unfinished := find_cause(error, Unfinished):
-            return replace(cast(HttpReply, unfinished.args[0]), is_late=True)
+            partial_reply = cast(HttpReply, unfinished.args[0])
+            return replace(partial_reply, is_late=True)
         raise
 
 
 def require_route(address: str) -> None:
-    """Raises CannotProbe if this machine has no route to an IP address, or one of the type prohibit.
+    """Raises CannotProbe if this machine has no route to an IP address, or only a route of the type `prohibit`.
 
     Connecting a UDP socket only looks up the address in the routing table. ICMP errors from the network have no effect.
     """
     try:
         with socket.socket(family_of(address), socket.SOCK_DGRAM) as udp:
-            udp.connect((address, _DISCARD))
+            udp.connect((address, _DISCARD_PORT))
     except OSError as error:
-        if error.errno != errno.EADDRNOTAVAIL:  # this machine has no source address for that route
+        if error.errno != errno.EADDRNOTAVAIL:  # which means that this machine has no source address for the route
             describe_error(error)  # raises CannotProbe if the error is not about routes
         raise CannotProbe(Reason("no_route", address=str(address)), LocalCause.NO_ROUTE) from error
 
@@ -245,7 +259,7 @@ class References:
 
     def __init__(self, references: Sequence[Reference] = ()) -> None:
         self._references = tuple(references)
-        self._next: asyncio.Task[bool] | None = None
+        self._next_test: asyncio.Task[bool] | None = None
         self._last_test = float("-inf")
         self._unusable: set[Reference] = set()
 
@@ -256,18 +270,18 @@ class References:
         """
         if not self._references:
             return
-        if self._next is None:
-            self._next = asyncio.create_task(self._test_all())
-        if not await asyncio.shield(self._next):  # other checks wait for the same test
+        if self._next_test is None:
+            self._next_test = asyncio.create_task(self._test_all())
+        if not await asyncio.shield(self._next_test):  # other checks wait for the same test
             raise CannotProbe(_all_silent(self._references), LocalCause.NETWORK)
 
     async def _test_all(self) -> bool:
         """Whether any reference responds."""
         clock = asyncio.get_running_loop().time
-        await asyncio.sleep(self._last_test + GAP - clock())
-        self._next = None
+        await asyncio.sleep(self._last_test + REFERENCE_TEST_GAP - clock())
+        self._next_test = None
         self._last_test = clock()
-        tests = [asyncio.create_task(self._responds(one)) for one in self._references]
+        tests = [asyncio.create_task(self._responds(reference)) for reference in self._references]
         try:
             for test in asyncio.as_completed(tests):
                 if await test:
@@ -299,8 +313,9 @@ async def _test(reference: Reference) -> bool:
     target = Target(reference.address, reference.port or 0)
     try:
         if reference.port is None:
-            return bool((await echo(PACKETS, target, TIMEOUT)).round_trips)
-        async with TimeLimit(TIMEOUT):
+            reply = await echo(REFERENCE_PACKETS, target, REFERENCE_TIMEOUT)
+            return bool(reply.round_trips)
+        async with TimeLimit(REFERENCE_TIMEOUT):
             await connect(target)
     except OSError as error:
         return not is_unreachable(error)

@@ -28,16 +28,16 @@ from trunkline.errors import CannotProbe
 from trunkline.probes.errors import NAME_UNKNOWN, BadReply
 from trunkline.reasons.reason import Reason
 
-THREADS = 256
+MAX_THREADS = 256
 """Maximum number of simultaneous lookups."""
 
-RESERVED = 64
+RESERVED_THREADS = 64
 """Threads that are reserved for names whose last lookup was quick, so that slow names cannot use all threads."""
 
-SLOW = 0.5
+SLOW_LOOKUP_SECONDS = 0.5
 """Seconds after which a lookup is slow, and the resolver is tested with another name."""
 
-TEST_WINDOW = 3 * SLOW
+TEST_WINDOW = 3 * SLOW_LOOKUP_SECONDS
 """The resolver works if another lookup succeeds that began at most this many seconds after the slow one. A later lookup
 shows nothing about the slow one: the resolver may have been down before, and getaddrinfo() repeats a lost query only
 after 5 seconds."""
@@ -72,6 +72,12 @@ class _Lookup:
     timed_out: bool = False
     is_test: bool = False
 
+    @property
+    def name(self) -> str:
+        """The domain name that is looked up."""
+        name, _family = self.key
+        return name
+
 
 def all_addresses(name: str, family: socket.AddressFamily) -> Addresses:
     """The addresses that the resolver of this machine returns, in the order in which clients try them: the two IP
@@ -80,16 +86,19 @@ def all_addresses(name: str, family: socket.AddressFamily) -> Addresses:
         entries = socket.getaddrinfo(name, None, family, socket.SOCK_STREAM)
     except UnicodeError as error:  # an empty label, or one that is too long
         raise socket.gaierror(socket.EAI_NONAME, str(error)) from None
-    by_version = dict[bool, list[str]]()
-    for address in dict.fromkeys(str(entry[4][0]) for entry in entries):
-        by_version.setdefault(":" in address, []).append(address)
-    return tuple(one for turn in zip_longest(*by_version.values()) for one in turn if one)
+    addresses = dict.fromkeys(str(socket_address[0]) for *_, socket_address in entries)
+    by_version: dict[bool, list[str]] = {}
+    for address in addresses:
+        is_ipv6 = ":" in address
+        by_version.setdefault(is_ipv6, []).append(address)
+    turns = zip_longest(*by_version.values())
+    return tuple(address for turn in turns for address in turn if address)
 
 
 class Unanswered:
     """Keeps the names whose lookups got no response, until a later lookup gets one.
 
-    `since` is when the first of these lookups began; None if there are none. All times are the begin of a lookup, from
+    `since` is when the first of these lookups began; None if there are none. All times are the start of a lookup, from
     one monotonic clock.
     """
 
@@ -100,7 +109,8 @@ class Unanswered:
 
     @property
     def names(self) -> frozenset[str]:
-        """If these are all names that are looked up, the resolver is down. If not, the DNS servers of a name may be."""
+        """The names without a response. If these are all names that are looked up, the resolver is down; otherwise the
+        DNS servers of a name may be."""
         return frozenset(self._begun)
 
     def add(self, name: str, begun: float) -> None:
@@ -112,13 +122,14 @@ class Unanswered:
     def note_answer(self, begun: float) -> None:
         """Called when a lookup got a response. All names are removed whose lookups began before it."""
         self._answered_at = max(self._answered_at, begun)
-        self._begun = {name: at for name, at in self._begun.items() if at > self._answered_at}
+        self._begun = {name: started for name, started in self._begun.items() if started > self._answered_at}
         self.since = min(self._begun.values(), default=None)
 
     def remove(self, name: str) -> None:
         """Removes a name that was found without DNS, such as in /etc/hosts."""
         self._begun.pop(name, None)
-        self.since = self.since if self._begun else None
+        if not self._begun:
+            self.since = None
 
 
 HOSTS = Path("/etc/hosts")
@@ -133,23 +144,30 @@ def names_in_hosts_file() -> frozenset[str]:
 
 
 @lru_cache(1)
-def _names(changed: int) -> frozenset[str]:
-    """Each line has an address and its names, see hosts(5). `changed` makes the cache depend on the file's time."""
-    lines = HOSTS.read_text(errors="replace").splitlines()
-    return frozenset(name for line in lines for name in line.partition("#")[0].lower().split()[1:])
+def _names(modified: int) -> frozenset[str]:
+    """Reads the hosts file; see hosts(5). `modified` makes the cache depend on the file's time."""
+    names: set[str] = set()
+    for line in HOSTS.read_text(errors="replace").splitlines():
+        entry, _, _comment = line.partition("#")
+        names.update(entry.lower().split()[1:])  # the first word is the address
+    return frozenset(names)
 
 
 class Resolver:
     """The lookups of one event loop. Use it only in the thread of that loop."""
 
-    def __init__(self, resolve: Resolve = all_addresses, threads: int = THREADS, reserved: int = RESERVED) -> None:
+    def __init__(
+        self, resolve: Resolve = all_addresses, threads: int = MAX_THREADS, reserved: int = RESERVED_THREADS
+    ) -> None:
         self._resolve = resolve
         self._threads = threads
         self._reserved = reserved
         self._lookups: dict[Key, _Lookup] = {}
         self._running = 0
-        self._queues: dict[bool, deque[_Lookup]] = {True: deque(), False: deque()}
-        """Lookups that wait for a thread: of quick names (True) and of all others (False)."""
+        self._quick_queue: deque[_Lookup] = deque()
+        """Lookups of quick names that wait for a thread."""
+        self._other_queue: deque[_Lookup] = deque()
+        """All other lookups that wait for a thread."""
         self._quick: dict[Key, bool] = {}
         """Names whose last lookup was quick, the latest one last. The value is False for names in the hosts file."""
         self._last_addresses: dict[Key, Addresses] = {}
@@ -174,7 +192,8 @@ class Resolver:
         else:
             lookup = self._add((name, family))
         try:
-            result = self._or_last_addresses(lookup, await self._wait(lookup))
+            result = await self._wait(lookup)
+            result = self._or_last_addresses(lookup, result)
         except asyncio.CancelledError as cancelled:
             lookup.timed_out = lookup.begun is not None
             if lookup.others_resolved:
@@ -184,7 +203,7 @@ class Resolver:
             lookup.waiting -= 1
         if isinstance(result, tuple):
             return result
-        if lookup.timed_out and lookup.others_resolved and getattr(result, "errno", None) not in NAME_UNKNOWN:
+        if lookup.timed_out and lookup.others_resolved and not _is_name_unknown(result):
             raise self._reason_for_delay(lookup)
         raise result.with_traceback(None)
 
@@ -194,8 +213,8 @@ class Resolver:
         If the resolver is known to work, there is no reason to use them, so this waits longer.
         """
         if lookup.key in self._last_addresses and not lookup.others_resolved:
-            remaining = SLOW - (monotonic() - lookup.begun if lookup.begun else 0)
-            await asyncio.wait({lookup.result}, timeout=max(0, remaining))
+            elapsed = monotonic() - lookup.begun if lookup.begun else 0
+            await asyncio.wait({lookup.result}, timeout=max(0, SLOW_LOOKUP_SECONDS - elapsed))
             if not (lookup.result.done() or lookup.others_resolved):
                 return None
         return await asyncio.shield(lookup.result)
@@ -204,7 +223,7 @@ class Resolver:
         """The result, or the last known addresses if the resolver is the cause of a failure."""
         if isinstance(result, tuple):
             return result
-        if getattr(result, "errno", None) in NAME_UNKNOWN or lookup.others_resolved:
+        if _is_name_unknown(result) or lookup.others_resolved:
             # The name itself cannot be resolved. Then clients cannot find the server either, and the check has to fail.
             self._last_addresses.pop(lookup.key, None)
         return self._last_addresses.get(lookup.key) or result or self._reason_for_delay(lookup)
@@ -219,25 +238,28 @@ class Resolver:
     def _add(self, key: Key, *, is_test: bool = False) -> _Lookup:
         lookup = _Lookup(key, asyncio.get_running_loop().create_future(), is_test=is_test)
         self._lookups[key] = lookup
-        self._queues[key in self._quick].append(lookup)
+        queue = self._quick_queue if key in self._quick else self._other_queue
+        queue.append(lookup)
         self._start_waiting()
         self._set_timer()
         return lookup
 
     def _set_timer(self) -> None:
         if self._timer is None:
-            self._timer = asyncio.get_running_loop().call_later(SLOW, self._test_resolver)
+            self._timer = asyncio.get_running_loop().call_later(SLOW_LOOKUP_SECONDS, self._test_resolver)
 
     def _start_waiting(self) -> None:
         """Starts lookups while there are free threads, those of quick names first."""
-        for quick, max_running in ((True, self._threads), (False, self._threads - self._reserved)):
-            queue = self._queues[quick]
-            while queue and self._running < max_running:
-                lookup = queue.popleft()
-                if lookup.waiting:
-                    self._start(lookup)
-                else:
-                    del self._lookups[lookup.key]
+        self._start_from(self._quick_queue, max_running=self._threads)
+        self._start_from(self._other_queue, max_running=self._threads - self._reserved)
+
+    def _start_from(self, queue: deque[_Lookup], max_running: int) -> None:
+        while queue and self._running < max_running:
+            lookup = queue.popleft()
+            if lookup.waiting:
+                self._start(lookup)
+            else:
+                del self._lookups[lookup.key]
 
     def _start(self, lookup: _Lookup) -> None:
         loop = asyncio.get_running_loop()
@@ -249,7 +271,7 @@ class Resolver:
                 result = self._resolve(*lookup.key)
             except Exception as error:
                 result = error
-            by_dns = lookup.key[0] not in names_in_hosts_file()
+            by_dns = lookup.name not in names_in_hosts_file()
             with suppress(RuntimeError):  # the event loop is closed
                 loop.call_soon_threadsafe(self._finish, lookup, result, by_dns)
 
@@ -266,7 +288,7 @@ class Resolver:
         self._quick.pop(lookup.key, None)
         if isinstance(result, tuple) and lookup.begun is not None:
             _remember(self._last_addresses, lookup.key, result)
-            if monotonic() - lookup.begun < SLOW:
+            if monotonic() - lookup.begun < SLOW_LOOKUP_SECONDS:
                 _remember(self._quick, lookup.key, by_dns)
             if by_dns:
                 self._note_resolved(lookup.begun)
@@ -278,13 +300,14 @@ class Resolver:
     def _note_response(self, lookup: _Lookup, begun: float, result: Addresses | Exception, by_dns: bool) -> None:
         """Notes in `unanswered` whether the resolver responded."""
         if isinstance(result, socket.gaierror) and result.errno not in NAME_UNKNOWN:
-            self.unanswered.add(lookup.key[0], begun)
-            self._needs_test |= not lookup.is_test  # perhaps only the DNS servers of this name do not respond
+            self.unanswered.add(lookup.name, begun)
+            if not lookup.is_test:
+                self._needs_test = True  # perhaps only the DNS servers of this name do not respond
             self._set_timer()
         elif by_dns:
             self.unanswered.note_answer(begun)
         else:
-            self.unanswered.remove(lookup.key[0])
+            self.unanswered.remove(lookup.name)
 
     def _note_resolved(self, begun: float) -> None:
         """Marks the running lookups that this success says something about: the resolver worked when they began.
@@ -303,19 +326,29 @@ class Resolver:
     def _test_resolver(self) -> None:
         """Called regularly while lookups are running. If one is slow, looks up another name to test the resolver."""
         now = monotonic()
-        ages = [(lookup, now - lookup.begun) for lookup in self._lookups.values() if lookup.begun is not None]
-        for lookup, age in ages:
-            if age >= SLOW:
+        needs_test = self._needs_test
+        for lookup in self._lookups.values():
+            if lookup.begun is None:
+                continue
+            age = now - lookup.begun
+            if age >= SLOW_LOOKUP_SECONDS:
                 self._quick.pop(lookup.key, None)
-                self.unanswered.add(lookup.key[0], now - age)
+                self.unanswered.add(lookup.name, lookup.begun)
+                if age <= TEST_WINDOW and not lookup.others_resolved:
+                    needs_test = True
         self._timer = None
-        if self._needs_test or any(SLOW <= age <= TEST_WINDOW and not lookup.others_resolved for lookup, age in ages):
+        if needs_test:
             self._needs_test = False
             candidates = (key for key, by_dns in reversed(self._quick.items()) if by_dns and key not in self._lookups)
             if key := next(candidates, None):
                 self._add(key, is_test=True)
         if self._lookups:
             self._set_timer()
+
+
+def _is_name_unknown(result: object) -> bool:
+    """Whether a lookup has shown that the name does not exist or has no address."""
+    return getattr(result, "errno", None) in NAME_UNKNOWN
 
 
 def _remember(known: dict[Key, T], key: Key, value: T) -> None:
@@ -331,4 +364,6 @@ _RESOLVERS: WeakKeyDictionary[asyncio.AbstractEventLoop, Resolver] = WeakKeyDict
 def resolver() -> Resolver:
     """The resolver of the running event loop."""
     loop = asyncio.get_running_loop()
-    return _RESOLVERS.get(loop) or _RESOLVERS.setdefault(loop, Resolver())
+    if loop not in _RESOLVERS:
+        _RESOLVERS[loop] = Resolver()
+    return _RESOLVERS[loop]

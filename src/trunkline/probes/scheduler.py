@@ -26,18 +26,18 @@ from trunkline.runtime.logs import log
 AT_ONCE = 512
 """Maximum number of simultaneous checks. Each needs a socket, and a process has 1,024 file descriptors by default."""
 
-BUSY = 1.0
+OVERLOAD_DELAY = 1.0
 """A check that begins this many seconds late shows that the process is overloaded; see `rules_of`."""
 
 FIRST_ROUND_GAP = 1.0
 """Seconds between the checks of a task that has no result yet, so that a node can start soon."""
 
-ROUNDING = 0.0005
+TIMER_ROUNDING = 0.0005
 """Seconds by which a timer may fire too early, because uvloop rounds to milliseconds."""
 
-PACE = 0.0005
-"""One more check is started for each so many seconds that an iteration of the event loop takes. These are milliseconds
-while other threads compute."""
+SECONDS_PER_EXTRA_START = 0.0005
+"""One more check is started for each such period that an iteration of the event loop takes. While other threads
+compute, an iteration takes milliseconds."""
 
 MAX_STARTED = 64
 """Maximum number of checks that are started at the same time."""
@@ -48,9 +48,9 @@ Tallies = Mapping[tuple[Task, str], Tally]
 
 @dataclass(slots=True, eq=False)
 class _Check:
-    """An assigned task. `tick` is its next check, `gap` the seconds from that to the one after it.
+    """An assigned task. `tick` is the time of its next check, `gap` the seconds between that check and the following.
 
-    `turn` is that of the next check. `under_way` is its running check, if any.
+    `turn` is the priority of the next check. `running` is the running check, if any.
     """
 
     task: Task
@@ -59,7 +59,7 @@ class _Check:
     tick: Tick
     gap: float
     turn: Turn
-    under_way: asyncio.Task[None] | None = None
+    running: asyncio.Task[None] | None = None
     removed: bool = False
 
 
@@ -73,7 +73,7 @@ class CheckScheduler:
     def __init__(
         self,
         prober: Prober,
-        place: str,
+        location: str,
         report: Callable[[Report], Awaitable[None]],
         *,
         at_once: int = AT_ONCE,
@@ -82,12 +82,12 @@ class CheckScheduler:
     ) -> None:
         self.late = late
         self._prober = prober
-        self._place = place
+        self._location = location
         self._report = report
         self._chance = chance
-        self._free = at_once  # how many more checks may run now
+        self._free_slots = at_once  # how many more checks may run now
         self._assigned: dict[Task, _Check] = {}
-        self._queue = CheckQueue[_Check]()
+        self._queue: CheckQueue[_Check] = CheckQueue()
         self._next_start: asyncio.Handle | None = None
         self._starts_at = inf
         self._planned_at = 0.0
@@ -104,7 +104,7 @@ class CheckScheduler:
     @property
     def endpoints(self) -> Mapping[Task, str]:
         """The endpoint of each assigned task."""
-        return {task: one.assignment.endpoint for task, one in self._assigned.items()}
+        return {task: check.assignment.endpoint for task, check in self._assigned.items()}
 
     @property
     def unable(self) -> Mapping[Task, str]:
@@ -122,13 +122,13 @@ class CheckScheduler:
 
     def last_reports(self) -> list[Report]:
         """Reports with the loaded state of the assigned tasks. They have expired at their last check."""
-        known = [(task, self._tallies.get((task, endpoint))) for task, endpoint in self.endpoints.items()]
         now = time.time()
-        return [
-            Report(task, self._place, tally.state, tally.reason, tally.since, expires=min(tally.checked, now))
-            for task, tally in known
-            if tally
-        ]
+        reports = []
+        for task, endpoint in self.endpoints.items():
+            if tally := self.tally_of(task, endpoint):
+                expires = min(tally.checked, now)
+                reports.append(Report(task, self._location, tally.state, tally.reason, tally.since, expires))
+        return reports
 
     @asynccontextmanager
     async def running(self) -> AsyncIterator[None]:
@@ -148,11 +148,12 @@ class CheckScheduler:
         """
         replaced = self._assigned.keys() if in_place_of is None else self._assigned.keys() & set(in_place_of)
         for task, predecessor in self._predecessors(assignments, replaced).items():
-            if tally := self._tallies.get((predecessor, assignments[task].endpoint)):
-                self._tallies[task, assignments[task].endpoint] = tally
+            endpoint = assignments[task].endpoint
+            if tally := self.tally_of(predecessor, endpoint):
+                self._tallies[task, endpoint] = tally
         self._remove_changed(assignments, replaced)
         if in_place_of is None:  # remove loaded states of tasks that no longer exist
-            needed = {(task, one.endpoint) for task, one in assignments.items()}
+            needed = {(task, assignment.endpoint) for task, assignment in assignments.items()}
             self._tallies = {key: tally for key, tally in self._tallies.items() if key in needed}
         now = time.monotonic()  # the same for all, so that every task is checked once before any is checked again
         turn = Turn.REPEATS if in_place_of is None else Turn.NEW
@@ -162,21 +163,24 @@ class CheckScheduler:
 
     @contextmanager
     def without_new_tasks(self) -> Iterator[None]:
-        """For the time of the context no task that was added to others is checked for the first time. Thousands of such
-        checks would delay the publication of their documents."""
+        """Postpones the first checks of tasks that were added to others, until the context ends.
+
+        Thousands of such checks would delay the publication of their documents.
+        """
         self._queue.holds_new = True
         try:
             yield
         finally:
             self._queue.holds_new = False
-            if self._free:
+            if self._free_slots:
                 self._plan_start(self._queue.next_due)
 
     def _predecessors(self, assignments: Mapping[Task, Assignment], replaced: Collection[Task]) -> dict[Task, Task]:
-        """See health.observation.predecessors."""
-        new = {task: one.request(task) for task, one in assignments.items() if task not in self._assigned}
-        before = ((task, one.assignment.request(task)) for task, one in self._assigned.items())
-        return predecessors(new, before, [task for task in replaced if task not in assignments])
+        """The existing task whose state each new task takes over; see health.observation.predecessors."""
+        new = {task: assignment.request(task) for task, assignment in assignments.items() if task not in self._assigned}
+        existing = ((task, check.assignment.request(task)) for task, check in self._assigned.items())
+        deleted = [task for task in replaced if task not in assignments]
+        return predecessors(new, existing, deleted)
 
     def _remove_changed(self, assignments: Mapping[Task, Assignment], replaced: Collection[Task]) -> None:
         """Removes those of the replaced tasks that are changed or deleted, and their state if the endpoint differs."""
@@ -190,21 +194,22 @@ class CheckScheduler:
 
     def _add(self, task: Task, assignment: Assignment, now: float, turn: Turn) -> None:
         monitor = assignment.monitor
-        gap = monitor.interval * phase(task, self._place)  # spreads the second checks of new tasks over the interval
-        self._assigned[task] = check = _Check(task, assignment, rules_of(monitor), Tick(now, now), gap, turn)
-        self._wait(check)
+        gap = monitor.interval * phase(task, self._location)  # spreads the second checks of new tasks over the interval
+        check = _Check(task, assignment, rules_of(monitor), Tick(now, now), gap, turn)
+        self._assigned[task] = check
+        self._enqueue(check)
 
     def _remove(self, tasks: Iterable[Task]) -> None:
         for task in tuple(tasks):
             check = self._assigned.pop(task)
             check.removed = True
             self._unable.pop(task, None)
-            if check.under_way:
-                check.under_way.cancel()
+            if check.running:
+                check.running.cancel()
 
-    def _wait(self, check: _Check) -> None:
+    def _enqueue(self, check: _Check) -> None:
         self._queue.put(check, check.tick.begins, check.turn)
-        if check.tick.begins < self._starts_at and self._free:
+        if check.tick.begins < self._starts_at and self._free_slots:
             self._plan_start(check.tick.begins)
 
     def _plan_start(self, at: float) -> None:
@@ -216,9 +221,10 @@ class CheckScheduler:
         if at < inf:
             loop = asyncio.get_running_loop()
             delay = at - self._planned_at
-            self._next_start = (
-                loop.call_later(delay + ROUNDING, self._start) if delay > 0 else loop.call_soon(self._start)
-            )
+            if delay > 0:
+                self._next_start = loop.call_later(delay + TIMER_ROUNDING, self._start)
+            else:
+                self._next_start = loop.call_soon(self._start)
 
     def _start(self) -> None:
         """Starts one check in each iteration of the event loop, and a few more if that takes long.
@@ -226,32 +232,34 @@ class CheckScheduler:
         If hundreds started at the same time, each would wait for the others, and its server would seem to be slow.
         """
         now = time.monotonic()
-        took = now - max(self._planned_at, self._starts_at)
-        for _ in range(min(self._free, 1 + int(took / PACE), MAX_STARTED)):
+        iteration_seconds = now - max(self._planned_at, self._starts_at)
+        extra_starts = int(iteration_seconds / SECONDS_PER_EXTRA_START)
+        for _ in range(min(self._free_slots, 1 + extra_starts, MAX_STARTED)):
             check = self._queue.take(now)
             if check and not check.removed:
-                check.under_way = self._group.create_task(self._run(check))
-        self._plan_start(self._queue.next_due if self._free else inf)
+                check.running = self._group.create_task(self._run(check))
+        self._plan_start(self._queue.next_due if self._free_slots else inf)
 
     async def _run(self, check: _Check) -> None:
         """Runs one check, reports its result and schedules the next one."""
         monitor = check.assignment.monitor
         waited = time.monotonic() - check.tick.begins
         self.late(check.task, waited)
-        self._free -= 1
+        rules = rules_of(monitor, waited) if waited > OVERLOAD_DELAY else check.rules
+        self._free_slots -= 1
         try:
-            report = await self._check(check, rules_of(monitor, waited) if waited > BUSY else check.rules)
+            report = await self._check(check, rules)
         finally:
-            self._free += 1
+            self._free_slots += 1
             if self._starts_at == inf:
                 self._plan_start(self._queue.next_due)
         await self._report(report)
-        check.under_way = None
+        check.running = None
         undecided = report.state is TaskState.NO_DATA and not report.unable
         step = min(check.gap, FIRST_ROUND_GAP) if undecided else check.gap
         check.tick = check.tick.next(step, monitor.interval, time.monotonic(), self._chance())
         check.gap = monitor.interval
-        self._wait(check)
+        self._enqueue(check)
 
     async def _check(self, check: _Check, rules: Rules) -> Report:
         task = check.task
@@ -280,15 +288,12 @@ class CheckScheduler:
         self._tallies[task, endpoint] = tally
         is_unconfirmed = tally.failures > 0 and tally.state is not TaskState.ALERT
         check.turn = Turn.CONFIRMS if is_unconfirmed else Turn.REPEATS
-        if not tally.failures or tally.state is TaskState.ALERT:
+        if not is_unconfirmed:
             self._remembered.discard((task, endpoint))
         # An old state, which no check has confirmed yet, must not outvote what other locations see now.
         is_old = (task, endpoint) in self._remembered and not unable
         expires = 0.0 if is_old else time.time() + lasts(monitor)
-        state = tally.state
-        reason = tally.reason
-        since = tally.since
-        return Report(task, self._place, state, reason, since, expires, unable, checked, latency)
+        return Report(task, self._location, tally.state, tally.reason, tally.since, expires, unable, checked, latency)
 
 
 def rules_of(monitor: Monitor, waited: float = 0.0) -> Rules:

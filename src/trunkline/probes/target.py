@@ -26,7 +26,9 @@ _FAMILY = {None: socket.AF_UNSPEC, "IPv4": socket.AF_INET, "IPv6": socket.AF_INE
 
 @dataclass(frozen=True, slots=True)
 class Target:
-    """`endpoint` is an IP address or a domain name. `ip_version` selects A or AAAA records; None means either.
+    """Where a check connects to.
+
+    `endpoint` is an IP address or a domain name. `ip_version` selects A or AAAA records; None means either.
 
     `destinations` are the networks that this process may connect to. `source` is the address that packets leave from;
     None means the one that the system selects. `chosen` is the one of the endpoint's addresses to connect to; without
@@ -47,7 +49,10 @@ class Target:
 
     async def address(self) -> str:
         """The IP address to connect to; see addresses_of."""
-        return self.chosen or (await self.addresses_of(self.endpoint))[0]
+        if self.chosen:
+            return self.chosen
+        addresses = await self.addresses_of(self.endpoint)
+        return addresses[0]
 
     async def addresses_of(self, host: str) -> Sequence[str]:
         """The IP addresses of a host that this process may connect to, at least one and at most MAX_ADDRESSES.
@@ -55,11 +60,13 @@ class Target:
         Connect to these, not to the name, which may have others by then. Raises socket.gaierror if the name cannot be
         resolved, and CannotProbe if this process may connect to none of them.
         """
-        found = (host,) if _is_address(host) else await resolver().resolve(host, _FAMILY[self.ip_version])
-        denied = self.destinations.network_that_denies
-        if permitted := [address for address in found if not denied(address)]:
-            return permitted[:MAX_ADDRESSES]
-        raise CannotProbe(Reason("destination_denied", address=found[0], network=str(denied(found[0]))))
+        addresses = (host,) if _is_address(host) else await resolver().resolve(host, _FAMILY[self.ip_version])
+        denying_network = self.destinations.network_that_denies
+        permitted = [address for address in addresses if not denying_network(address)]
+        if not permitted:
+            first = addresses[0]
+            raise CannotProbe(Reason("destination_denied", address=first, network=str(denying_network(first))))
+        return permitted[:MAX_ADDRESSES]
 
 
 def family_of(address: str) -> socket.AddressFamily:
@@ -77,31 +84,34 @@ async def try_in_turn(
     delay: float,
     discard: Callable[[Result], object] = lambda result: None,
 ) -> dict[str, Result | None]:
-    """The result for each address that was tried, None if there is none yet. One that works is the last.
+    """The result for each address that was tried, None if there is none yet. A result that `works` comes last.
 
-    The next attempt begins when one has failed, or has taken `delay` seconds. The earlier ones go on beside it.
+    The next attempt begins when one has failed, or has taken `delay` seconds. The earlier attempts continue.
     `attempt` gets the address, and the seconds since the first began, without those in which this process was
     suspended. `discard` gets results that came too late.
     """
-    left = list(reversed(addresses))
+    untried = list(reversed(addresses))
     running: dict[asyncio.Task[Result], str] = {}
-    found: dict[str, Result | None] = {}
+    results: dict[str, Result | None] = {}
     waited = 0.0
     try:
-        while left or running:
-            if left:
-                address = left.pop()
-                running[asyncio.create_task(attempt(address, waited))] = address
+        while untried or running:
+            if untried:
+                address = untried.pop()
+                task = asyncio.create_task(attempt(address, waited))
+                running[task] = address
             began = monotonic()
-            done, _ = await asyncio.wait(running, timeout=delay if left else None, return_when=asyncio.FIRST_COMPLETED)
+            timeout = delay if untried else None
+            done, _ = await asyncio.wait(running, timeout=timeout, return_when=asyncio.FIRST_COMPLETED)
             waited += min(monotonic() - began, delay)
             for task in done:
                 address = running.pop(task)
                 result = task.result()
-                found[address] = result
+                results[address] = result
                 if works(result):
-                    return {**dict.fromkeys(running.values()), **found}
-        return found
+                    unfinished = dict.fromkeys(running.values())
+                    return {**unfinished, **results}
+        return results
     finally:
         for task in running:
             task.cancel()

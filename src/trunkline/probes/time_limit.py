@@ -6,16 +6,16 @@ import asyncio
 from types import TracebackType
 from typing import Self
 
-PARTS = 10
-"""Parts of a time limit, each with a timer of its own."""
+MIN_PARTS = 10
+"""The least number of parts of a time limit. Each part has a timer of its own."""
 
-LONGEST_PART = 0.25
+MAX_PART_SECONDS = 0.25
 """Maximum length of a part in seconds, so that short pauses are detected within long limits too."""
 
-LAST_READ = 0.001
+LAST_READ_SECONDS = 0.001
 """Seconds from the end of the limit to the timeout, for one more iteration of the loop to read what has arrived."""
 
-PAUSE = 0.5
+HARMFUL_PAUSE_SECONDS = 0.5
 """Length of a pause in seconds that can break a connection or lose a datagram."""
 
 
@@ -29,16 +29,16 @@ class TimeLimit:
 
     def __init__(self, seconds: float) -> None:
         self.lost = 0.0
-        parts = max(PARTS, round(seconds / LONGEST_PART))
-        self._part = seconds / parts
-        self._left = parts
-        self._repeats = parts
+        parts = max(MIN_PARTS, round(seconds / MAX_PART_SECONDS))
+        self._part_seconds = seconds / parts
+        self._parts_left = parts
+        self._repeats_left = parts
         self._timeout = asyncio.Timeout(None)
 
     @property
     def paused(self) -> bool:
         """Whether this process was paused for so long that connections may have broken or datagrams been lost."""
-        return self.lost >= PAUSE
+        return self.lost >= HARMFUL_PAUSE_SECONDS
 
     async def __aenter__(self) -> Self:
         self._loop = asyncio.get_running_loop()
@@ -53,22 +53,22 @@ class TimeLimit:
         await self._timeout.__aexit__(kind, error, traceback)
 
     def _begin_part(self, now: float) -> None:
-        self._ends = now + self._part
+        self._ends = now + self._part_seconds
         self._timer = self._loop.call_at(self._ends, self._end_part)
 
     def _end_part(self) -> None:
         now = self._loop.time()
         late = now - self._ends
-        if late <= self._part / 2:
-            self._left -= 1
+        if late <= self._part_seconds / 2:
+            self._parts_left -= 1
             now = self._ends
         else:
             self.lost += late
-            self._repeats -= 1
-        if self._left and self._repeats:
+            self._repeats_left -= 1
+        if self._parts_left and self._repeats_left:
             self._begin_part(now)
         else:
-            self._timer = self._loop.call_later(LAST_READ, self._expire)
+            self._timer = self._loop.call_later(LAST_READ_SECONDS, self._expire)
 
     def _expire(self) -> None:
         self._timeout.reschedule(self._loop.time())  # after the tasks that were woken up in the last iteration

@@ -1,7 +1,7 @@
 """Checks without HTTP: ping (ICMP echo, RFC 792, RFC 4443 section 4), a UDP datagram and its reply, a TCP connection.
 
-Each packet of a ping is sent without waiting for the reply to the one before, so lost packets do not delay the others.
-Replies count until the end of the timeout.
+Each packet of a ping is sent without waiting for the previous reply, so lost packets do not delay the others. Replies
+count until the end of the timeout.
 """
 
 from __future__ import annotations
@@ -23,30 +23,30 @@ from trunkline.probes.time_limit import TimeLimit
 from trunkline.reasons.reason import Reason
 
 _PROTOCOL = {socket.AF_INET: socket.IPPROTO_ICMP, socket.AF_INET6: socket.IPPROTO_ICMPV6}
-_REQUEST = {socket.AF_INET: 8, socket.AF_INET6: 128}
-_REPLY = {socket.AF_INET: 0, socket.AF_INET6: 129}
+_ECHO_REQUEST_TYPE = {socket.AF_INET: 8, socket.AF_INET6: 128}
+_ECHO_REPLY_TYPE = {socket.AF_INET: 0, socket.AF_INET6: 129}
 
-SPACING = 0.1
+MAX_PACKET_SPACING = 0.1
 """Maximum seconds between packets. It is less if needed to send the last one within half of the timeout."""
 
-MAX_SIZE = 65_535
+MAX_DATAGRAM_BYTES = 65_535
 """Maximum size of a datagram in bytes."""
 
 
-async def echo(packets: int, target: Target, within: float) -> PingReply:
-    """Sends all packets. Those without a reply after `within` seconds are lost.
+async def echo(packets: int, target: Target, seconds: float) -> PingReply:
+    """Sends a ping. Packets without a reply after `seconds` are lost.
 
     Raises CannotProbe if this process is not permitted to ping, OSError if there is no route to the host, and
     TimeoutError if the endpoint's name is not resolved in time.
     """
-    limit = TimeLimit(within)
-    echoed = await _echo(packets, target, limit, within)
+    limit = TimeLimit(seconds)
+    echoed = await _echo(packets, target, limit, seconds)
     if len(echoed.round_trips) < packets and limit.paused:  # replies may be lost while this machine is suspended
-        echoed = await _echo(packets, target, TimeLimit(within), within)
+        echoed = await _echo(packets, target, TimeLimit(seconds), seconds)
     return echoed
 
 
-async def _echo(packets: int, target: Target, limit: TimeLimit, within: float) -> PingReply:
+async def _echo(packets: int, target: Target, limit: TimeLimit, seconds: float) -> PingReply:
     ping = None
     try:
         async with limit:
@@ -57,8 +57,9 @@ async def _echo(packets: int, target: Target, limit: TimeLimit, within: float) -
                 icmp.setblocking(False)
                 icmp.connect((address, 0))  # the kernel then drops packets of other hosts
                 ping = _Ping(icmp, family, packets)
+                spacing = min(MAX_PACKET_SPACING, seconds / 2 / packets)
                 async with asyncio.TaskGroup() as group:
-                    group.create_task(ping.send_all(min(SPACING, within / 2 / packets)))
+                    group.create_task(ping.send_all(spacing))
                     await ping.receive_all()
     except TimeoutError:
         if ping is None:
@@ -78,7 +79,8 @@ def _open(family: socket.AddressFamily) -> socket.socket:
 class _Ping:
     """The packets of one check.
 
-    `sent_at` has the time when each was sent, `round_trips` the seconds until its reply. `error` is the last error.
+    `sent_at` has the time when each packet was sent, `round_trips` the seconds until its reply. `error` is the last
+    error.
     """
 
     icmp: socket.socket
@@ -102,53 +104,56 @@ class _Ping:
         loop = asyncio.get_running_loop()
         while len(self.round_trips) < self.packets:
             try:
-                number = self._sequence_number(await loop.sock_recv(self.icmp, 2048))
+                packet = await loop.sock_recv(self.icmp, 2048)
             except OSError as error:  # a router reported an error for an earlier packet
                 self.error = describe_error(error)
                 await asyncio.sleep(0)  # if the error repeats immediately, this must not block the event loop
                 continue
+            number = self._sequence_number(packet)
             if number in self.sent_at:
                 self.round_trips.setdefault(number, monotonic() - self.sent_at[number])
 
     def _sequence_number(self, packet: bytes) -> int:
-        """The number of the request that this replies to; -1 if it is no reply to this ping.
+        """The number of the request that a packet replies to; -1 if it is not a reply to this ping.
 
         Packets from raw IPv4 sockets begin with the IP header (raw(7)).
         """
         if self.family == socket.AF_INET and self.icmp.type == socket.SOCK_RAW:
-            packet = packet[4 * (packet[0] & 0x0F) :]
-        if packet[:1] != bytes([_REPLY[self.family]]) or packet[8:] != self.token:
+            header_words = packet[0] & 0x0F
+            packet = packet[4 * header_words :]
+        is_echo_reply = packet[:1] == bytes([_ECHO_REPLY_TYPE[self.family]])
+        if not is_echo_reply or packet[8:] != self.token:
             return -1
         return int.from_bytes(packet[6:8])
 
 
 def _echo_request(family: socket.AddressFamily, number: int, token: bytes) -> bytes:
     """Type, code, checksum, identifier (left to the kernel, or zero: the token identifies packets), number, token."""
-    packet = struct.pack("!BBHHH", _REQUEST[family], 0, 0, 0, number) + token
+    packet = struct.pack("!BBHHH", _ECHO_REQUEST_TYPE[family], 0, 0, 0, number) + token
     if family == socket.AF_INET6:
         return packet  # the kernel adds the checksum (RFC 3542 section 3.1)
     return packet[:2] + _checksum(packet).to_bytes(2) + packet[4:]
 
 
 def _checksum(packet: bytes) -> int:
-    """RFC 1071; the packet has an even length."""
+    """The Internet checksum (RFC 1071) of a packet of even length."""
     total: int = sum(struct.unpack(f"!{len(packet) // 2}H", packet))
     while total > 0xFFFF:
         total = (total & 0xFFFF) + (total >> 16)
     return total ^ 0xFFFF
 
 
-async def exchange(payload: bytes, target: Target, within: float) -> UdpReply:
-    """Returns the first datagram that the server sends back. Without one within `within` seconds the payload is None;
+async def exchange(payload: bytes, target: Target, seconds: float) -> UdpReply:
+    """Returns the first datagram that the server sends back. If none arrives within `seconds`, the payload is None;
     the monitor decides whether that is a failure.
 
     Raises OSError if the datagram is refused (ICMP) or cannot be sent, TimeoutError if the endpoint's name is not
     resolved in time.
     """
-    limit = TimeLimit(within)
+    limit = TimeLimit(seconds)
     reply = await _exchange(payload, target, limit)
     if reply.payload is None and limit.paused:  # the reply may have been lost while this machine was suspended
-        reply = await _exchange(payload, target, TimeLimit(within))
+        reply = await _exchange(payload, target, TimeLimit(seconds))
     return reply
 
 
@@ -166,7 +171,8 @@ async def _exchange(payload: bytes, target: Target, limit: TimeLimit) -> UdpRepl
                 udp.connect((address, target.port))  # the kernel then drops datagrams of other hosts
                 began = monotonic()
                 udp.send(payload)
-                return UdpReply(await loop.sock_recv(udp, MAX_SIZE), monotonic() - began)
+                response = await loop.sock_recv(udp, MAX_DATAGRAM_BYTES)
+                return UdpReply(response, monotonic() - began)
     except TimeoutError:
         if began is None:
             raise
