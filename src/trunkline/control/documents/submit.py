@@ -146,7 +146,16 @@ class _Submission:
         prepared = await self._prepare(self._node.config)
         self._prepared = prepared
         result = await self._describe(prepared)
-        revision = await self._write(prepared)
+        edits = await off_loop(partial(_edits, self._change, prepared), _size_of(prepared))
+        if _is_large(result.documents):
+            with_warnings = asyncio.create_task(_with_warnings(result, self._node, prepared.after))
+            try:
+                revision = await self._write(edits, prepared.after)
+                result = await with_warnings
+            finally:
+                with_warnings.cancel()
+        else:
+            revision = await self._write(edits, prepared.after)
         await self._node.wait_for_revision(revision, published=False)
         # Without differences the result keeps the revision that it was compared with: others may have written since.
         return replace(result, revision=revision) if prepared.changed_keys else result
@@ -165,18 +174,16 @@ class _Submission:
         if self._change.revision_only:
             return result
         changes = await off_loop(partial(document_changes, prepared.before, prepared.after), _size_of(prepared))
-        result = replace(result, documents=changes)
-        return await _with_warnings(result, self._node, prepared.after) if _is_large(changes) else result
+        return replace(result, documents=changes)
 
-    async def _write(self, prepared: PreparedChange) -> Revision:
+    async def _write(self, edits: Sequence[Edit], after: Config) -> Revision:
         """Raises Conflict if the change does not fit what other nodes have written: the lock does not stop them."""
         change = self._change
-        edits = await off_loop(partial(_edits, change, prepared), _size_of(prepared))
         # If the client expects a revision of the store, any other write is a conflict.
         recheck = partial(check_again, self._node, edits) if change.expected.store_revision is None else None
         return await self._node.documents.write(
             edits,
-            prepared.after,
+            after,
             by=self._principal.name,
             why=change.reason,
             idempotency_key=change.idempotency_key,
@@ -247,7 +254,8 @@ def _size_of(prepared: PreparedChange) -> int:
 
 def _is_large(changes: Sequence[DocumentChange]) -> bool:
     """Warnings about a small change are found after it is published, so that they do not delay it. Those about a large
-    one are found before the write: afterwards the checks of new servers would make that several times as slow."""
+    one are found during the write, while the store works without Python. Afterwards the checks of new servers would
+    make that several times as slow."""
     return len(changes) > MAX_OBJECTS_IN_LOOP
 
 
