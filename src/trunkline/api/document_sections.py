@@ -13,7 +13,7 @@ from trunkline.api.bodies import decode, parse_json
 from trunkline.documents.kinds import SECTIONS
 from trunkline.documents.reading.json_text import DECODER, has_escaped_surrogate
 from trunkline.documents.reading.read import ParsedDocument, RawDocument, read_data, read_raw
-from trunkline.documents.reading.text_length import Path
+from trunkline.documents.reading.text_length import MAX_VALUE, Path
 
 _PUNCTUATION = re.compile(r"[ \t\n\r]*([][{}:,])[ \t\n\r]*")
 
@@ -38,24 +38,24 @@ class _Scanner:
 
     def __init__(self, text: str) -> None:
         self._text = text
-        self._position = 0
+        self.position = 0
 
     @property
     def is_at_end(self) -> bool:
-        return self._position == len(self._text)
+        return self.position == len(self._text)
 
     def punctuation(self, expected: str) -> str:
         """Reads one of the expected characters, and the white space around it."""
-        match = _PUNCTUATION.match(self._text, self._position)
+        match = _PUNCTUATION.match(self._text, self.position)
         if not match or match[1] not in expected:
             raise _UnexpectedText
-        self._position = match.end()
+        self.position = match.end()
         return match[1]
 
     def value(self) -> object:
         """Reads a complete value."""
         try:
-            value, self._position = DECODER.raw_decode(self._text, self._position)
+            value, self.position = DECODER.raw_decode(self._text, self.position)
         except ValueError:
             raise _UnexpectedText from None
         return value
@@ -81,9 +81,11 @@ def _documents_of_section(scanner: _Scanner, section: str) -> Iterator[RawDocume
     separator = scanner.punctuation("[")
     index = 0
     while separator != "]":
+        start = scanner.position
         data = scanner.value()
+        is_short = scanner.position - start <= MAX_VALUE
         separator = scanner.punctuation(",]")
-        yield RawDocument(section, data, partial(_locate, section, index))
+        yield RawDocument(section, data, partial(_locate, section, index), is_short)
         index += 1
 
 

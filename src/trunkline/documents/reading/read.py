@@ -28,11 +28,15 @@ P = TypeVar("P", bound=Part)
 
 
 class RawDocument(NamedTuple):
-    """The data of a document before validation. `locate` returns the source of a field, such as file and line."""
+    """The data of a document before validation. `locate` returns the source of a field, such as file and line.
+
+    `is_short` says that the source text of the whole document is too short to contain a value above MAX_VALUE.
+    """
 
     section: str
     data: Any
     locate: Callable[[Path], str]
+    is_short: bool = False
 
 
 class ParsedDocument(NamedTuple):
@@ -127,7 +131,7 @@ def _parse(raw: RawDocument) -> ParsedDocument:
     model = SECTIONS[raw.section]
     if model is AccessDomain and (domain := domain_in_data(raw.data)):
         return ParsedDocument(domain, raw.locate)
-    document = read_document(model, raw.data, raw.locate)
+    document = read_document(model, raw.data, raw.locate, is_short=raw.is_short)
     return ParsedDocument(document, raw.locate, coerced_booleans(document, raw.data, raw.locate))
 
 
@@ -138,14 +142,18 @@ def duplicate(document: Document, location: str, first: ParsedDocument) -> Probl
     return Problem(location, "name", reason.with_remedy(Reason("combine_both")) if is_single else reason)
 
 
-def read_document(model: type[P], data: Any, locate: Callable[[Path], str]) -> P:
-    """Validates a document or a part of one; raises DocumentError with a problem for each invalid field."""
+def read_document(model: type[P], data: Any, locate: Callable[[Path], str], *, is_short: bool = False) -> P:
+    """Validates a document or a part of one; raises DocumentError with a problem for each invalid field.
+
+    With `is_short` the data is not searched for values that are too long; see RawDocument.
+    """
     if not isinstance(data, (dict, Mapping)):  # the test for dict is much faster
         reason = Reason("not_a_document", given=short_repr(data))
         section = f"{getattr(model, 'kind', '')}s"
         raise DocumentError([Problem(locate(()), "", hidden(reason) if is_secret((section,)) else reason)])
     concrete_model = model.model_for(data) if issubclass(model, Document) else model
-    if long_values := values_too_long(concrete_model, data):
+    long_values = () if is_short else values_too_long(concrete_model, data)
+    if long_values:
         raise DocumentError([Problem(locate(path), shown_path(path), reason) for path, reason in long_values])
     try:
         return model.model_validate(data).compact()
