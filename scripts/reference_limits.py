@@ -98,7 +98,7 @@ def _tables() -> dict[str, dict[str, float | str]]:
             "a text after decompression": f"{text.MAX_SIZE >> 30} GiB",
             "rows": MAX_ROWS,
             "lines of a text, including comments": text.MAX_LINES,
-            "bytes of one line": text.MAX_LINE - 1,
+            "bytes of one line": text.MAX_LINE_BYTES - 1,
             "different combinations of values in a layer": MAX_DISTINCT_FACTS,
         },
         "HTTP API": {
