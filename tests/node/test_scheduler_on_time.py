@@ -99,7 +99,7 @@ async def test_each_report_says_how_late_its_check_started() -> None:
 
 async def test_server_recovers_however_rarely_a_busy_node_checks_it(monkeypatch: pytest.MonkeyPatch) -> None:
     """A server's checks are 0.2 s apart, and the success count starts again after 0.04 s without one."""
-    monkeypatch.setattr(scheduler, "BUSY", 0.0)
+    monkeypatch.setattr(scheduler, "OVERLOAD_DELAY", 0.0)
     reported: asyncio.Queue[Report] = asyncio.Queue()
 
     class Slow:
