@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import AsyncIterator, Callable
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import dns.message
@@ -13,6 +14,7 @@ from dns.rcode import Rcode
 from dns.update import UpdateMessage
 from structlog.testing import capture_logs
 
+from tests.replication.two_writers import with_primary
 from tests.support import given
 from tests.support.changes import apply, rollback
 from tests.support.in_process_node import NodeHarness
@@ -299,3 +301,28 @@ async def test_an_update_waits_for_one_update_of_a_busy_zone_at_most(tool: Tool)
         await asyncio.sleep(0)  # they have all arrived
     assert await sent == ["NOERROR"] * 6
     assert tool.node.config.revisions["zone", "example.org"] == before + 2
+
+
+async def test_an_update_that_changes_nothing_needs_no_write(tool):
+    tool.harness.store.full = True
+    assert await tool.send(lambda update: update.delete(CHALLENGE, "TXT")) == "NOERROR"
+
+
+async def test_a_replica_deletes_a_record_that_it_has_not_received_yet(tmp_path, monkeypatch):
+    async with with_primary(tmp_path) as writers:
+        primary, replica = (Tool(SimpleNamespace(node=node)) for node in (writers.near, writers.far))
+        await primary.apply(zone())
+        await writers.agree()
+        loop = asyncio.get_running_loop()
+        changed = update._changed
+
+        def changed_while_the_primary_adds(*arguments):
+            monkeypatch.setattr(update, "_changed", changed)
+            adding = primary.send(lambda message: message.add(CHALLENGE, 60, "TXT", "x"))
+            assert asyncio.run_coroutine_threadsafe(adding, loop).result() == "NOERROR"
+            return changed(*arguments)
+
+        monkeypatch.setattr(update, "_changed", changed_while_the_primary_adds)
+        assert await replica.send(lambda message: message.delete(CHALLENGE, "TXT")) == "NOERROR"
+        await writers.agree()
+        assert primary.records == {}

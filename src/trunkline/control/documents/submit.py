@@ -179,6 +179,9 @@ class _Submission:
     async def _write(self, edits: Sequence[Edit], after: Config) -> Revision:
         """Raises Conflict if the change does not fit what other nodes have written: the lock does not stop them."""
         change = self._change
+        if change.revision_only and not edits:
+            # An empty write would use up the idempotency key, although this node may lack what is to be changed.
+            return await self._node.store.catch_up()
         # If the client expects a revision of the store, any other write is a conflict.
         recheck = partial(check_again, self._node, edits) if change.expected.store_revision is None else None
         return await self._node.documents.write(
