@@ -9,6 +9,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import dns.message
+import dns.name
 import pytest
 from dns.rcode import Rcode
 from dns.update import UpdateMessage
@@ -326,3 +327,18 @@ async def test_a_replica_deletes_a_record_that_it_has_not_received_yet(tmp_path,
         assert await replica.send(lambda message: message.delete(CHALLENGE, "TXT")) == "NOERROR"
         await writers.agree()
         assert primary.records == {}
+
+
+async def test_an_update_does_not_search_the_whole_zone_for_wildcards(tool, monkeypatch):
+    await tool.apply(zone(*(given.records(f"host{number}", "A", "192.0.2.1") for number in range(200))))
+    await tool.send(lambda update: update.add("first", 60, "TXT", "x"), ANY)
+    examined = []
+    is_wild = dns.name.Name.is_wild
+    monkeypatch.setattr(dns.name.Name, "is_wild", lambda name: examined.append(name) or is_wild(name))
+    await tool.send(lambda update: update.add("second", 60, "TXT", "x"), ANY)
+    assert len(examined) < 20
+
+    await tool.send(lambda update: update.add("*.any", 60, "TXT", "x"), ANY)
+    assert tool.node.config.zones["example.com"].contents.has_wildcards
+    await tool.send(lambda update: update.delete("*.any", "TXT"), ANY)
+    assert not tool.node.config.zones["example.com"].contents.has_wildcards

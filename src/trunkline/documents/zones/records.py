@@ -195,12 +195,14 @@ def with_dynamic_records(static: Contents, dynamic: Contents) -> Contents:
 
 
 def with_changed_names(
-    before: Contents, static: Contents, dynamic: Contents, names: Iterable[dns.name.Name]
+    before: Contents, static: Contents, dynamic: Contents, names: Collection[dns.name.Name]
 ) -> Contents:
     """All records of a zone after the dynamic records of some names have changed. `before` has no problems."""
     sets, problems = _with_names(before.sets, static, dynamic, names)
     contents = Contents(static.origin, sets, tuple(problems))
     contents.__dict__["types"] = before.types.union(*(sets.get(name, {}) for name in names))
+    if not any(name.is_wild() for name in names):
+        contents.__dict__["has_wildcards"] = before.has_wildcards
     return contents
 
 
