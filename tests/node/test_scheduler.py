@@ -3,6 +3,7 @@
 import asyncio
 import time
 from collections.abc import AsyncIterator
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -189,17 +190,22 @@ async def test_hanging_server_does_not_delay_other_checks(listener: Listener) ->
 
 
 async def test_checks_due_together_start_a_few_at_a_time_without_delaying_each_other(
-    listener: Listener,
+    listener: Listener, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    now = time.monotonic()
+    after_stall = now + 0.1
+    monkeypatch.setattr(scheduler, "time", SimpleNamespace(monotonic=lambda: now, time=time.time))
     yields = 10
     under_way = 0
     most = 0
 
     class Busy:
         async def check(self, monitor: Monitor, endpoint: str, port: int | None) -> Observation:
-            nonlocal under_way, most
+            nonlocal under_way, most, now
             under_way += 1
             most = max(most, under_way)
+            if under_way == yields:
+                now = after_stall  # exactly one iteration of the event loop takes long
             for _ in range(yields):
                 await asyncio.sleep(0)
             under_way -= 1
@@ -210,7 +216,7 @@ async def test_checks_due_together_start_a_few_at_a_time_without_delaying_each_o
     async with busy.running():
         busy.assign(tasks)
         assert {report.task for report in await listener.next_reports(400)} == set(tasks)
-    assert most <= yields + MAX_STARTED, most  # mostly one at a time, more if this machine is busy
+    assert MAX_STARTED < most <= yields + MAX_STARTED  # one at a time, and a limited batch after the stall
 
 
 async def test_tasks_assigned_together_are_spread_over_the_interval(listener: Listener) -> None:
