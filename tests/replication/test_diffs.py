@@ -22,7 +22,7 @@ from trunkline.replication.history import copy_of, next_writes
 from trunkline.replication.remote_node import RemoteNode
 from trunkline.replication.source import REQUEST, SENT_REQUEST, WRITE, DiffRequest, DiffWrite, WriteRequest, digest_of
 from trunkline.store.contract import Edit, Store, Write
-from trunkline.store.json_object import encode
+from trunkline.store.json_object import JsonObject, encode
 from trunkline.store.sqlite import SqliteStore
 from trunkline.store.text_parts import LARGE_TEXT_LENGTH
 
@@ -128,6 +128,16 @@ async def test_log_in_etcd_has_diffs_only_if_all_nodes_read_them(
     stored = await log._values.get("writes/0000000000000002")
     assert (len(stored.value) < 1000) == do_all_read_diffs
     await has_version(closing(await join_etcd(tmp_path / "late", EtcdLog(EtcdClient([etcd]), f"/{tmp_path}"))), 2)
+
+
+async def test_large_object_is_sent_without_being_parsed(tmp_path: Path, closing: Any, etcd: str) -> None:
+    writer = closing(await join_etcd(tmp_path / "writer", EtcdLog(EtcdClient([etcd]), f"/{tmp_path}")))
+    writer.source.do_all_read_diffs = lambda: True
+    await write(writer, 1)
+    body = JsonObject(encode(large(2)))
+    await writer.write([Edit("large", "a", body)], by="ann", why="", at=1.0)
+    assert body._fields is None
+    await has_version(writer, 2)
 
 
 @pytest.mark.parametrize("has_checkpoint", [False, True])

@@ -123,7 +123,8 @@ class ReplicatedStore:
                 )
             require_distinct(edits)
             for edit in edits:
-                encode(edit.body or {})  # raises for a body that is not JSON, as the local store would
+                if edit.body is not None:  # the truth value of a JsonObject would parse its whole text
+                    encode(edit.body)  # raises for a body that is not JSON, as the local store would
             request = WriteRequest(tuple(edits), by, why, at, expected, idempotency_key, rechecked=recheck is not None)
             revision = await self._call_source(source.write, request, recheck)
         await self.local_copy.wait_for(revision)
