@@ -72,6 +72,18 @@ def test_changes_in_a_row_give_the_same_zone_and_answers(keys: ZoneKeys | None) 
         snapshot = after
 
 
+@pytest.mark.parametrize("field", ["records", "dynamic_records"])
+def test_types_and_special_names_are_found_in_static_and_dynamic_records(field: str) -> None:
+    plain = with_records(example(), [RecordSet(name="t", type="TXT", data=("text",))], "dynamic_records")
+    assert not plain.contents.has_wildcards
+    assert not plain.contents.dnames
+    added = [RecordSet(name="*", type="A", data=("192.0.2.1",)), RecordSet(name="d", type="DNAME", data=("a.test.",))]
+    contents = with_records(plain, [*getattr(plain, field), *added], field).contents
+    assert contents.types == {RdataType.NS, RdataType.TXT, RdataType.A, RdataType.DNAME}
+    assert contents.has_wildcards
+    assert contents.dnames == {dns.name.from_text("d.example.com")}
+
+
 def test_an_update_costs_what_it_changes(monkeypatch: pytest.MonkeyPatch) -> None:
     zone = example(2000)
     known = compile_zone(zone, 1)

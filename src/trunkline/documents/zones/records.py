@@ -67,11 +67,16 @@ MANY_NAMES = 10_000
 
 @dataclass(frozen=True)
 class Contents:
-    """The parsed record sets of a zone by absolute name and type, and the problems found in them."""
+    """The parsed record sets of a zone by absolute name and type, and the problems found in them.
+
+    `parts` are the contents that were joined to these, if any. What was found in the static records then need not be
+    searched again after each dynamic update.
+    """
 
     origin: dns.name.Name
     sets: NamedSets
     problems: tuple[FieldProblem, ...]
+    parts: tuple[Contents, ...] = dataclasses.field(default=(), compare=False, repr=False)
 
     def has(self, name: dns.name.Name, type_: RdataType) -> bool:
         """Whether there is a record set of exactly that name and type."""
@@ -80,6 +85,8 @@ class Contents:
     @cached_per_object
     def types(self) -> frozenset[RdataType]:
         """At least all types in the zone."""
+        if self.parts:
+            return frozenset().union(*(part.types for part in self.parts))
         return frozenset().union(*self.sets.values())
 
     @cached_per_object
@@ -102,6 +109,8 @@ class Contents:
         """The names with DNAME records."""
         if RdataType.DNAME not in self.types:
             return frozenset()
+        if self.parts:
+            return frozenset().union(*(part.dnames for part in self.parts))
         return frozenset(name for name, types in self.sets.items() if RdataType.DNAME in types)
 
     @cached_per_object
@@ -112,6 +121,8 @@ class Contents:
     @cached_per_object
     def has_wildcards(self) -> bool:
         """Whether a name with records begins with the label *."""
+        if self.parts:
+            return any(part.has_wildcards for part in self.parts)
         return any(name.is_wild() for name in self.sets)
 
     def has_none_at(self, name: str) -> bool:
@@ -191,7 +202,7 @@ def read_dynamic_set(contents: Contents, ttl: int, written: RecordSetText) -> Pa
 def with_dynamic_records(static: Contents, dynamic: Contents) -> Contents:
     """All records of a zone. Those of the same name and type become one set with the lower TTL."""
     sets, problems = _with_names(static.sets, static, dynamic, dynamic.sets)
-    return Contents(static.origin, sets, (*static.problems, *dynamic.problems, *problems))
+    return Contents(static.origin, sets, (*static.problems, *dynamic.problems, *problems), parts=(static, dynamic))
 
 
 def with_changed_names(
@@ -199,7 +210,7 @@ def with_changed_names(
 ) -> Contents:
     """All records of a zone after the dynamic records of some names have changed. `before` has no problems."""
     sets, problems = _with_names(before.sets, static, dynamic, names)
-    contents = Contents(static.origin, sets, tuple(problems))
+    contents = Contents(static.origin, sets, tuple(problems), parts=(static, dynamic))
     contents.__dict__["types"] = before.types.union(*(sets.get(name, {}) for name in names))
     if not any(name.is_wild() for name in names):
         contents.__dict__["has_wildcards"] = before.has_wildcards
