@@ -7,9 +7,10 @@ monitors that check them.
 from __future__ import annotations
 
 from bisect import bisect_left, insort
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, KeysView, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
+from itertools import chain
 from types import MappingProxyType
 from typing import NamedTuple, TypeVar, cast
 
@@ -54,10 +55,13 @@ _WITH_DEPENDENTS = (
 
 
 class _Step(NamedTuple):
-    """One change: the identity of the config that it was applied to, and the documents that it wrote or deleted."""
+    """One change: the identity of the config that it was applied to, and the documents that it wrote or deleted.
+
+    The keys keep the order of the change, which is that in memory. Very many are read much faster in this order.
+    """
 
     base: object
-    keys: frozenset[Key]
+    keys: KeysView[Key]
 
 
 def _of_kind(model: type[D]) -> cached_property[Mapping[str, D]]:
@@ -99,7 +103,7 @@ class Config:
             revisions.update({key: written[key] for key in put_by_key if key in written})
         documents = with_changes(self.documents, put_by_key, deleted)
         after = Config(revision, documents, with_changes(self.revisions, revisions, deleted))
-        step = _Step(self._identity, frozenset(put_by_key).union(deleted))
+        step = _Step(self._identity, dict.fromkeys([*put_by_key, *deleted]).keys())
         after.__dict__["_index"] = self._index.changed(put_by_key, deleted)
         after.__dict__["_steps"] = (*self._steps, step)[-MAX_STEPS:]
         after.__dict__["_sorted"] = _sorted_after(self, step.keys, after)
@@ -108,7 +112,7 @@ class Config:
     def is_after(self, before: Config, keys: Collection[Key]) -> bool:
         """Whether this is the next config after `before`, and exactly these documents were written or removed."""
         last = self._steps[-1] if self._steps else None
-        return last is not None and last.base is before._identity and last.keys == {*keys}
+        return last is not None and last.base is before._identity and {*keys} == last.keys
 
     def is_derived_from(self, before: Config) -> bool:
         """Whether changes of `before` are known to have led to this config. A config that was read from the store again
@@ -323,16 +327,12 @@ def differences(before: Config, after: Config, kinds: Collection[str] | None = N
 
     If `after` was derived from `before` in a few steps, only documents in these steps are compared.
     """
-    touched: set[Key] = set()
-    for keys in _touched(before, after):
-        if kinds is None:
-            touched.update(keys)
-        else:
-            touched.update([(kind, name) for kind, name in keys if kind in kinds])
+    touched: Iterable[Key] = chain.from_iterable(_touched(before, after))
+    if kinds is not None:
+        touched = [(kind, name) for kind, name in touched if kind in kinds]
     old_document = before.documents.get
     new_document = after.documents.get
-    touched.difference_update([key for key in touched if old_document(key) is new_document(key)])
-    return touched
+    return {key for key in touched if old_document(key) is not new_document(key)}
 
 
 def count_changes(before: Config, after: Config) -> int:
