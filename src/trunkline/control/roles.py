@@ -77,10 +77,12 @@ def authorise(principal: Principal, changed_keys: Sequence[Key]) -> None:
     Internal objects that follow a change of the configuration need no permission of their own: an operator who renames
     a location also moves the tokens of its agents.
     """
-    configured_keys = [(kind, name) for kind, name in changed_keys if kind in SECTION_OF]
-    forbidden = [(kind, name) for kind, name in configured_keys or changed_keys if principal.role not in writers(kind)]
-    if forbidden:
-        sufficient_roles = frozenset.intersection(*(writers(kind) for kind, _ in forbidden))
+    changed_kinds = {kind for kind, _ in changed_keys}
+    configured_kinds = changed_kinds & SECTION_OF.keys()
+    forbidden_kinds = {kind for kind in configured_kinds or changed_kinds if principal.role not in writers(kind)}
+    if forbidden_kinds:
+        forbidden = [(kind, name) for kind, name in changed_keys if kind in forbidden_kinds]
+        sufficient_roles = frozenset.intersection(*map(writers, forbidden_kinds))
         raise refusal(principal, sufficient_roles, name_documents(in_order(forbidden)))
 
 

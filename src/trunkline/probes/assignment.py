@@ -94,6 +94,8 @@ def line_rules(monitor: Monitor, lines: ByLine[frozenset[str]], config: Config) 
 
 def changed_checks(before: Config, after: Config) -> Collection[str]:
     """The names of the addresses whose tasks may differ between two configs, including deleted addresses."""
+    if not (before.monitors or after.monitors):
+        return ()
     if is_judged_otherwise(before, after):
         return before.addresses.keys() | after.addresses.keys()
     names: set[str] = set()
