@@ -28,7 +28,7 @@ from trunkline.node.event_entries import (
 )
 from trunkline.node.problems import ALERT_DELAYS, PRIMARY_GONE, SHARED, NodeProblem, Problems
 from trunkline.node.publisher import EngineUpdate
-from trunkline.node.status_tracker import Statuses, StatusTracker
+from trunkline.node.status_tracker import Statuses, StatusTracker, log_answers
 from trunkline.reasons.reason import Reason
 from trunkline.results.logs import DeliveryResult
 from trunkline.runtime.logs import log
@@ -84,6 +84,7 @@ class EventLog:
         """Called after each update of the engine: sends alerts and logs the changes."""
         statuses, changes = self._statuses.take(update)
         self._situation = replace(self._situation, config=update.config, availability=update.current)
+        log_answers(update.changes, update.left_out)
         if update.left_out:
             log.warning(
                 f"{update.left_out} more lines of access domains were switched than the log keeps of one moment"
