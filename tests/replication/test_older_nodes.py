@@ -19,7 +19,7 @@ from trunkline.documents.node_documents import ClusterNode, NodeSchema
 from trunkline.documents.settings import Settings
 from trunkline.documents.token import Role
 from trunkline.replication.members import Members
-from trunkline.replication.membership import announce_schema, remove
+from trunkline.replication.membership import announce_schema, remove, withdraw_schemas
 from trunkline.replication.schema import (
     DIFFS,
     LAST_UNANNOUNCED_VERSION,
@@ -164,6 +164,32 @@ async def test_stored_schema_counts_until_the_node_reports_another_release(tmp_p
         assert refused_fields() == ["stale_seconds"]
         members.note(replace(status("old", "0.4.0"), schema_digest=own_schema().digest))
         assert refused_fields() == []
+
+
+@pytest.mark.parametrize(
+    ("revisions_behind", "is_relayed", "is_withdrawn"),
+    [(0, False, True), (1, False, False), (0, True, False)],
+    ids=["downgraded", "status from before the upgrade", "digest dropped by an old node"],
+)
+async def test_downgraded_node_counts_as_old_after_a_restart_of_this_node(
+    tmp_path: Path, revisions_behind: int, is_relayed: bool, is_withdrawn: bool
+) -> None:
+    schema = own_schema()
+    stored = NodeSchema.model_validate({"name": "old", "digest": schema.digest, "rules": schema.rules})
+    async with NodeHarness(tmp_path).running() as harness:
+        members = Members(harness.node)
+        await join(harness, stored)
+        announced_revision = harness.node.config.revisions[NodeSchema.kind, "old"]
+        old = replace(status("old", "0.2.0.dev0"), revision=announced_revision - revisions_behind)
+        if is_relayed:
+            members.note(status("relay", "0.2.0.dev0"), [old])
+        else:
+            members.note(old)
+        await withdraw_schemas(members)
+
+        restarted = Members(harness.node)
+        assert bool(restarted.schemas.unreadable_by_others([STALE])) == is_withdrawn
+        assert restarted.schemas.all_support(DIFFS) != is_withdrawn
 
 
 async def test_field_that_is_stored_already_does_not_block_other_changes(tmp_path: Path) -> None:

@@ -17,7 +17,7 @@ from trunkline.reasons.reason import Reason, text
 from trunkline.replication.digest import RecentDigests
 from trunkline.replication.exchange import HEARTBEAT
 from trunkline.replication.members import Members
-from trunkline.replication.membership import announce_schema, remove
+from trunkline.replication.membership import announce_schema, remove, withdraw_schemas
 from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.results.nodes import Member, NodeRole, RolloutState
 from trunkline.runtime.logs import log
@@ -68,13 +68,14 @@ class ClusterWatch:
         """Runs until cancelled."""
         async with asyncio.TaskGroup() as group:
             group.create_task(self._check_nodes())
-            group.create_task(self._announce_schema())
+            group.create_task(self._update_schemas())
 
-    async def _announce_schema(self) -> None:
-        """Keeps this node's schema in the store. This is a separate loop, because a write may wait for a long time."""
+    async def _update_schemas(self) -> None:
+        """Keeps the stored schemas current. This is a separate loop, because a write may wait for a long time."""
         while True:
             with suppress(TrunklineError):  # the store reports that it takes no writes
                 await announce_schema(self._members)
+                await withdraw_schemas(self._members)
             await asyncio.sleep(CHECK_INTERVAL)
 
     async def _check_nodes(self) -> None:

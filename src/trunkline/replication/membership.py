@@ -68,6 +68,14 @@ async def announce_schema(members: Members) -> None:
             await node.write([edit_of(announcement)], "a node was upgraded", node.place)
 
 
+async def withdraw_schemas(members: Members) -> None:
+    """Deletes the stored schemas of downgraded nodes, which would count again whenever their status is unknown."""
+    node = members.node
+    if edits := members.schemas.withdrawals():
+        async with node.writing:
+            await node.write(edits, "a node was downgraded", node.place)
+
+
 async def remove(members: Members, name: str, principal: Principal) -> Revision:
     """Removes a node that has stopped, so that no node waits for its location; returns the revision.
 

@@ -24,6 +24,7 @@ from trunkline.replication.schema import (
     released_schema,
 )
 from trunkline.results.nodes import Member
+from trunkline.store.contract import Edit, Revision
 from trunkline.store.document_codec import body_of
 
 
@@ -35,12 +36,16 @@ class NodeSchemas:
         self._versions: dict[str, str] = {}
         self._digests: dict[str, str] = {}
         """The digest in the last status of each node; empty for a release that announces nothing."""
+        self._revisions_without_digest: dict[str, Revision] = {}
+        """For each node, the revision in the last status without a digest that the node sent itself."""
 
     def note(self, member: Member, sender: Member) -> None:
         """Notes the status of a node. A sender that announces nothing drops the digests of the nodes it relays."""
         self._versions[member.name] = member.version
         if member is sender or sender.schema_digest:
             self._digests[member.name] = member.schema_digest
+        if member is sender and not member.schema_digest:
+            self._revisions_without_digest[member.name] = member.revision
 
     def announcement(self, name: str) -> NodeSchema | None:
         """The object to store for this node, or for a node with the same schema; None if there is nothing to store."""
@@ -53,6 +58,20 @@ class NodeSchemas:
         return NodeSchema.model_validate(
             {"name": name, "digest": schema.digest, "rules": schema.rules, "features": schema.features}
         )
+
+    def withdrawals(self) -> Sequence[Edit]:
+        """The edits that delete the stored schemas of nodes that went back to a release that announces nothing.
+
+        Such a node has sent a status without a digest although it had the revision of its announcement. An earlier
+        status may be from before its upgrade.
+        """
+        revisions = self._node.config.revisions
+        edits = []
+        for name, reported_revision in self._revisions_without_digest.items():
+            announced_revision = revisions.get((NodeSchema.kind, name))
+            if announced_revision and announced_revision <= reported_revision and not self._digests[name]:
+                edits.append(Edit(NodeSchema.kind, name, None, expected=announced_revision))
+        return edits
 
     def all_support(self, feature: str) -> bool:
         """Whether all other nodes have a feature, including the nodes that cannot be reached."""
