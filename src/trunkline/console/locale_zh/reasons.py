@@ -40,6 +40,8 @@ REASONS_OF_NODES = {
     "the fastest members": "最快的成员有变化",
     "keys of signed zones": "已签名区域的密钥",
     "a node joined": "有节点加入",
+    "a node was upgraded": "有节点已升级",
+    "a node was downgraded": "有节点已降级",
     "the node is gone": "节点已移除",
     "kept while the store took no writes": "存储无法写入期间保留的变更",
     "made while the store could not be written": "存储无法写入期间保留的变更",
