@@ -7,6 +7,7 @@ import pytest
 from tests.support import given
 from tests.support.in_process_node import DOWN, UP, NodeHarness, healthy
 from tests.support.waiting import wait_until
+from trunkline.node import publisher
 from trunkline.store.contract import ALERT, STATUS, SWITCH
 
 pytestmark = pytest.mark.anyio
@@ -39,6 +40,19 @@ async def test_switch_log_has_answers_before_and_after_and_the_reason(tmp_path: 
         (entry, *_) = await harness.store.read_log(SWITCH, key="one.example.com/A")
         assert (entry.body["before"], entry.body["after"]) == (["192.0.2.1"], ["192.0.2.2"])
         assert entry.body["because"].startswith("Left pool down (refused) → ")
+
+
+@pytest.mark.parametrize("compared_at_once", [0, 1])
+async def test_answers_changed_by_a_write_are_logged_once(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], compared_at_once: int
+) -> None:
+    monkeypatch.setattr(publisher, "MAX_COMPARED_AT_ONCE", compared_at_once)
+    async with healthy(NodeHarness(tmp_path)) as harness:
+        await harness.put(given.domain("two.example.com", ["Left"], policy="sequence"))
+        assert harness.query("two.example.com") == {"192.0.2.1"}
+        (entry,) = await wait_until(lambda: harness.store.read_log(SWITCH, key="two.example.com/A"))
+        assert (entry.body["before"], entry.body["after"]) == (["192.0.2.2"], ["192.0.2.1"])
+    assert capsys.readouterr().out.count("two.example.com/A: all clients now get 192.0.2.1") == 1
 
 
 async def test_status_changes_during_downtime_are_alerted_at_the_next_start(tmp_path: Path) -> None:

@@ -39,6 +39,9 @@ from trunkline.steering.brake import Frozen, RecentChanges, frozen_statuses
 MAX_CHANGES = 10_000
 """Maximum number of changed answers that are logged per update."""
 
+MAX_COMPARED_AT_ONCE = 1000
+"""If documents affect more access domains, their writer does not wait until the answers are compared for the logs."""
+
 NO_CHANGES = FirstChanges((), 0)
 
 
@@ -95,6 +98,14 @@ class _Publication(NamedTuple):
     reevaluated: Collection[Key]
 
 
+class _PostponedComparison(NamedTuple):
+    """An update that was notified without its changed answers, and the states before and after it."""
+
+    update: EngineUpdate
+    before: EngineState
+    after: EngineState
+
+
 async def _record_nothing(change: HealthChange) -> None:
     """For a publisher without a state file."""
 
@@ -123,6 +134,7 @@ class Publisher:
         self._notify = notify
         self._record = record
         self._recent_changes = RecentChanges()
+        self._postponed: _PostponedComparison | None = None
 
     @property
     def compiler(self) -> Compiler:
@@ -152,12 +164,28 @@ class Publisher:
         `changed` are the addresses whose verdicts changed since the last update. They keep their status here, and
         `publish_health` decides whether the brake lets it change.
 
-        This always runs in a thread, because compiling one large zone can take seconds.
+        This always runs in a thread, because compiling one large zone can take seconds. Call
+        `notify_postponed_changes` before the next update.
         """
         replace_all = replace_all or config.lines != self.compiled.config.lines
         publish = self._publish_everything if replace_all else self._publish_differences
         publication = await asyncio.to_thread(publish, config, verdicts, changed)
-        await self._adopt(publication.state, publication.keys, publication.reevaluated)
+        before = self.published
+        is_first = not before.compiled.config.revision
+        if is_first or replace_all or len(publication.keys) <= MAX_COMPARED_AT_ONCE:
+            await self._adopt(publication.state, publication.keys, publication.reevaluated)
+        else:
+            update = await self._adopt(publication.state, publication.keys, publication.reevaluated, NO_CHANGES)
+            self._postponed = _PostponedComparison(update, before, publication.state)
+
+    async def notify_postponed_changes(self) -> None:
+        """Calls `notify` with the changed answers that `publish_documents` has left out, if there are any."""
+        if self._postponed is None:
+            return
+        update, before, after = self._postponed
+        self._postponed = None
+        changes, total = await _answer_changes(before, after, update.keys)
+        self._notify(replace(update, changes=changes, left_out=total - len(changes), keys=(), reevaluated=()))
 
     async def publish_table(self, table: LineTable) -> None:
         """Publishes the same documents and availability with another line table."""
@@ -186,7 +214,7 @@ class Publisher:
         keys, after = await off_loop(recompile, _count_domains(decisive, config))
         changes: FirstChanges | None = None
         if brake.per_cent is not None:
-            changes = await self._answer_changes(after, keys)
+            changes = await _answer_changes(self.published, after, keys)
             if reason := self.brake_refusal(changes.total, after.compiled):
                 await self._hold_back(reason, current, names)
                 return
@@ -285,31 +313,18 @@ class Publisher:
         revision = min(self.held.revision, config.revision)  # a restored backup has a lower revision
         return replace(self.held, statuses=statuses, revision=revision)
 
-    async def _answer_changes(self, after: EngineState, keys: Collection[str]) -> FirstChanges:
-        before = self.published
-        old = before.compiled.choices
-        new = after.compiled.choices
-
-        def find() -> FirstChanges:
-            changed = [key for key in keys if old.get(key) is not new.get(key)]
-            old_answers = before.compiler, before.compiled
-            new_answers = after.compiler, after.compiled
-            return first_answer_changes(old_answers, new_answers, changed, MAX_CHANGES)
-
-        return await off_loop(find, len(keys))
-
     async def _adopt(
         self,
         after: EngineState,
         keys: Collection[str],
         reevaluated: Collection[Key],
         first_changes: FirstChanges | None = None,
-    ) -> None:
+    ) -> EngineUpdate:
         """Notes the state that the engine already has, and calls `notify`. Only the answers of the access domains in
         `keys` can have changed."""
         if first_changes is None:
             had_answers = bool(self.compiled.config.revision)  # the first update is not a change
-            first_changes = await self._answer_changes(after, keys) if had_answers else NO_CHANGES
+            first_changes = await _answer_changes(self.published, after, keys) if had_answers else NO_CHANGES
         self.published = after
         changes, total = first_changes
         update = EngineUpdate(
@@ -323,6 +338,20 @@ class Publisher:
             left_out=total - len(changes),
         )
         self._notify(update)
+        return update
+
+
+async def _answer_changes(before: EngineState, after: EngineState, keys: Collection[str]) -> FirstChanges:
+    old = before.compiled.choices
+    new = after.compiled.choices
+
+    def find() -> FirstChanges:
+        changed = [key for key in keys if old.get(key) is not new.get(key)]
+        old_answers = before.compiler, before.compiled
+        new_answers = after.compiler, after.compiled
+        return first_answer_changes(old_answers, new_answers, changed, MAX_CHANGES)
+
+    return await off_loop(find, len(keys))
 
 
 def _is_decisive(before: Status | None, after: Status | None) -> bool:
