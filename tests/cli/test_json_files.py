@@ -56,6 +56,29 @@ def test_valid_files_are_validated_only_by_the_node(run: Run, gtm: Client, monke
     assert "no changes" in run("apply", "gtm.json", "more.json").output
 
 
+@pytest.mark.parametrize(
+    ("name", "content", "expected"),
+    [
+        ("more.yaml", "addresses: [{name: b, endpoint: 192.0.2.2}]", "5 created"),
+        ("more.yaml", "addresses: [{name: a, endpoint: 192.0.2.2}]", "more.yaml:1"),
+        ("example.net.zone", "@ 300 IN NS ns1.example.org.\n", "5 created"),
+        ("example.com.zone", "@ 300 IN NS ns1.example.org.\n", "example.com.zone"),
+        ("db.example.net", "@ 300 IN SOA ns1 h 1 2 3 4 5\n", "not read"),
+    ],
+)
+def test_a_folder_may_have_other_files_too(
+    run: Run, monkeypatch: pytest.MonkeyPatch, name: str, content: str, expected: str
+) -> None:
+    Path("all").mkdir()
+    Path("all/gtm.json").write_text(json.dumps(VALID))
+    Path("all", name).write_text(content)
+    validated = run("plan", "all")
+    assert expected in validated.output
+    monkeypatch.setattr(json_files, "MIN_OBJECTS", 1)
+    result = run("plan", "all")
+    assert (result.exit_code, result.output) == (validated.exit_code, validated.output)
+
+
 def test_a_mistake_in_a_file_is_reported_without_a_node(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(json_files, "MIN_OBJECTS", 1)
     Path("gtm.json").write_text(json.dumps({"addresses": [{"name": "a"}]}))

@@ -60,6 +60,16 @@ def read_paths(paths: Sequence[Path], origin: str | None = None) -> tuple[Parsed
     return _with_warnings(tuple(parsed), list(_ignored_zone_files(paths)))
 
 
+def regular_files(paths: Sequence[Path]) -> list[Path] | None:
+    """The files that `read_paths` reads; None if one cannot be read twice, or there is a problem with a folder."""
+    problems: list[Problem] = []
+    files = list(dict.fromkeys(_files(paths, problems)))
+    problems += _ignored_zone_files(paths)
+    if problems or STDIN in files or not all(map(Path.is_file, files)):
+        return None
+    return files
+
+
 def documents_of(parsed: Iterable[ParsedDocument]) -> list[Document]:
     """The documents without their sources."""
     return [item.document for item in parsed]

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from pathlib import Path
 
+from trunkline.cli.files import read_paths, regular_files
 from trunkline.cli.limited_file import read_limited
 from trunkline.cli.zone_files import documents_to_apply
 from trunkline.client import Client, Json, sections_of
@@ -28,21 +29,25 @@ MIN_OBJECTS = 1000
 
 def unvalidated_sections(client: Client, paths: Sequence[Path]) -> Sections | None:
     """The sections of a request with all objects in these files; None if the files need `read_paths`."""
-    sections = _read_files(paths)
+    files = regular_files(paths) or []
+    json_files = [path for path in files if path.suffix == ".json"]
+    other_files = [path for path in files if path.suffix != ".json"]
+    sections = _read_files(json_files)
     if sections is None:
         return None
     as_written = {name: sections.pop(name) for name in SENT_AS_WRITTEN if name in sections}
     if count_objects(as_written) < MIN_OBJECTS:
         return None
     try:
-        parsed = read_data(sections)
+        parsed = (*read_data(sections), *read_paths(other_files))
         documents = documents_to_apply(client, parsed)
     except DocumentError:
         return None
     if any(item.warnings for item in parsed):
         return None
-    sections = sections_of(documents) | as_written
-    return {name: sections[name] for name in SECTIONS if sections.get(name)}
+    validated = sections_of(documents)
+    sections = {name: validated.get(name, []) + as_written.get(name, []) for name in SECTIONS}
+    return {name: objects for name, objects in sections.items() if objects}
 
 
 def count_objects(sections: Sections) -> int:
@@ -52,10 +57,8 @@ def count_objects(sections: Sections) -> int:
 
 def _read_files(paths: Sequence[Path]) -> Sections | None:
     """The sections of all files together; None unless each file is a JSON object whose members are lists."""
-    if not all(path.suffix == ".json" and path.is_file() for path in paths):
-        return None
     sections: Sections = {}
-    for path in dict.fromkeys(paths):
+    for path in paths:
         try:
             data = read_json(read_limited(path).decode())
         except (OSError, UnicodeDecodeError, DocumentError):
