@@ -10,11 +10,13 @@ from typing import Any
 import pytest
 
 from tests.support import given
-from tests.support.changes import apply, delete, put
+from tests.support.changes import apply, delete, put, request
 from tests.support.in_process_node import UP, NodeHarness, healthy
 from tests.support.waiting import wait_until
-from trunkline.errors import Conflict, NotFound
+from trunkline.control.documents import apply as applying
+from trunkline.errors import Conflict, NotFound, Problem
 from trunkline.node.node import Node
+from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult
 from trunkline.store.contract import IdempotencyKey
 from trunkline.store.document_codec import edit_of
@@ -87,3 +89,12 @@ async def test_refused_request_can_be_repeated_when_it_has_become_valid(tmp_path
         await harness.put(given.zone("example.net"))
         await delete(harness.node, "zone", "example.net", **ACCOUNT)
         assert "example.net" not in harness.node.config.zones
+
+
+async def test_repeated_request_gets_the_warnings_about_its_text_again(tmp_path):
+    warning = Problem("access_domain two.example.com/A", "enabled", Reason("text", text="written as a number"))
+    change = applying.apply([ELSEWHERE], warnings=[warning])
+    async with healthy(NodeHarness(tmp_path)) as harness:
+        first = await request(harness.node, change, **ACCOUNT)
+        assert warning in first.warnings
+        assert await request(harness.node, change, **ACCOUNT) == first

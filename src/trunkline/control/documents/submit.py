@@ -134,8 +134,7 @@ class _Submission:
                     return result
                 # Nothing was written: the request is repeated, or it changes nothing that this node knows of.
                 if first_result := await self._catch_up_and_find_first_result():
-                    is_same_outcome = not first_result.documents and not result.documents
-                    return replace(first_result, warnings=result.warnings) if is_same_outcome else first_result
+                    return first_result
                 if self._node.config.revision == revision:
                     return result
             has_caught_up = True
@@ -207,7 +206,8 @@ class _Submission:
         if write is None:
             return None
         changes = () if self._change.revision_only else await asyncio.to_thread(written_changes, write)
-        return ApplyResult(write.revision, changes, published=False)
+        warnings = self._prepared.draft.warnings if self._prepared else ()
+        return ApplyResult(write.revision, changes, published=False, warnings=warnings)
 
     async def _override_without_store(self, prepared: PreparedChange, failure: StoreUnreadable) -> ApplyResult:
         """Applies overrides on this node only: in an outage a server must be taken out at once. The node writes them
