@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import itertools
 from collections.abc import AsyncIterator, Iterator
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -13,12 +14,14 @@ import pytest
 
 from tests.replication.two_writers import UNUSED, Change, Writers, over_etcd, with_primary
 from tests.support import given
-from tests.support.changes import apply, delete, put, rename, rollback, undo
+from tests.support.changes import apply, delete, put, rename, request, rollback, undo
 from tests.support.etcd_process import running_etcd
 from tests.support.in_process_node import two_names
 from tests.support.store_primary import join_etcd
 from trunkline.control.documents import submit
+from trunkline.control.documents.bulk import edit_access_domains
 from trunkline.control.documents.new_problems import check_again
+from trunkline.documents.bulk_edit import BulkEdit
 from trunkline.documents.document import Document
 from trunkline.errors import Conflict, DocumentError, StillReferenced, StoreUnreadable
 from trunkline.node.node import Node
@@ -282,3 +285,20 @@ async def test_closed_store_has_no_offers_any_more(tmp_path: Path, etcd: str) ->
     await store.close()
     with pytest.raises(StoreUnreadable):
         await waiting
+
+
+async def test_bulk_edit_that_seems_to_change_nothing_is_made_after_a_newer_write(writers):
+    disable = edit_access_domains([ONE.key], BulkEdit(keys=None, enabled=False))
+    enable = edit_access_domains([ONE.key], BulkEdit(keys=None, enabled=True))
+    loop = asyncio.get_running_loop()
+    earlier_changes = [disable]
+
+    def derive_while_the_other_node_disables(present):
+        if earlier_changes:
+            asyncio.run_coroutine_threadsafe(request(writers.near, earlier_changes.pop()), loop).result()
+        return enable.derive(present)
+
+    change = replace(enable, derive=derive_while_the_other_node_disables)
+    await request(writers.far, change, idempotency_key=IdempotencyKey.of("a", b""))
+    await writers.agree()
+    assert writers.near.config.access_domains[ONE.key].enabled

@@ -86,6 +86,8 @@ class _Submission:
         self._principal = principal
         self._prepared: PreparedChange | None = None
         """The change of the latest attempt, once it is valid and authorised."""
+        self._has_caught_up = False
+        """Whether the node has asked the other nodes for their newest writes since the request arrived."""
 
     async def store(self) -> ApplyResult:
         """Stores the change. Only overrides have a way past a store that fails."""
@@ -111,8 +113,7 @@ class _Submission:
 
     async def _write_with_retries(self) -> ApplyResult:
         give_up_at = time.monotonic() + RETRY_TIMEOUT
-        has_caught_up = self._change.covers_all
-        if has_caught_up and (first_result := await self._catch_up_and_find_first_result()):
+        if self._change.covers_all and (first_result := await self._catch_up_and_find_first_result()):
             return first_result
         while True:
             revision = self._node.config.revision
@@ -122,7 +123,7 @@ class _Submission:
                 raise
             except TrunklineError:
                 is_refused = self._prepared is None
-                if has_caught_up and (is_refused or time.monotonic() > give_up_at):
+                if self._has_caught_up and (is_refused or time.monotonic() > give_up_at):
                     raise
                 # A repeated request often looks invalid, because the first one was executed.
                 if first_result := await self._catch_up_and_find_first_result():
@@ -130,14 +131,13 @@ class _Submission:
                 if self._node.config.revision == revision:
                     raise
             else:
-                if has_caught_up or result.revision > revision:
+                if self._has_caught_up or result.revision > revision:
                     return result
                 # Nothing was written: the request is repeated, or it changes nothing that this node knows of.
                 if first_result := await self._catch_up_and_find_first_result():
                     return first_result
                 if self._node.config.revision == revision:
                     return result
-            has_caught_up = True
 
     async def _attempt(self) -> ApplyResult:
         """Makes the change from the configuration that this node has now."""
@@ -181,8 +181,11 @@ class _Submission:
         if change.revision_only and not edits:
             # An empty write would use up the idempotency key, although this node may lack what is to be changed.
             return await self._node.store.catch_up()
-        # If the client expects a revision of the store, any other write is a conflict.
-        recheck = partial(check_again, self._node, edits) if change.expected.store_revision is None else None
+        # Any other write is a conflict if the client expects a revision of the store, or if the change may be empty
+        # only because this node lacks that write.
+        may_be_outdated = not edits and not self._has_caught_up
+        allows_other_writes = change.expected.store_revision is None and not may_be_outdated
+        recheck = partial(check_again, self._node, edits) if allows_other_writes else None
         return await self._node.documents.write(
             edits,
             after,
@@ -197,6 +200,7 @@ class _Submission:
 
         Raises Conflict if the key was used for another request. If the store cannot be read, the write reports that.
         """
+        self._has_caught_up = True
         idempotency_key = self._change.idempotency_key
         try:
             await _catch_up(self._node)
