@@ -1,4 +1,4 @@
-//! Server cookies: a client that returns the cookie it was sent really has its address (RFC 7873, RFC 9018).
+//! Server cookies: by returning its cookie, a client proves that its address is not forged (RFC 7873, RFC 9018).
 
 use std::hash::Hasher;
 use std::net::IpAddr;

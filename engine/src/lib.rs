@@ -27,7 +27,7 @@
 //!   ▼
 //! query_log          one query in N
 //! ```
-//! NOTIFY, UPDATE and zone transfers are not on this path if some zone uses them: `requests` hands them to Python.
+//!
 //! NOTIFY, UPDATE and zone transfers are not on this path if some zone uses them: `requests` hands them to Python.
 //!
 //! Each thread has a `worker` with its own random numbers, counters, rate limits and sampling. Threads share only the

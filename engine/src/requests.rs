@@ -2,7 +2,7 @@
 //! transfers (RFC 1995, RFC 5936). The engine answers signed queries (RFC 8945), but Python verifies them, and signs the
 //! responses.
 //!
-//! Serving threads never wait for Python. What it does not take in time is lost, and counted.
+//! Serving threads never wait for Python. Requests that Python does not take in time are dropped and counted.
 
 use std::io;
 use std::net::IpAddr;
@@ -17,7 +17,7 @@ use crate::wire::name::skip;
 use crate::wire::query::{Header, Question};
 use crate::wire::{kind, CLASS_IN, QUESTION_AT};
 
-/// The largest number of datagrams that can wait, and of connections.
+/// The maximum length of each queue of requests.
 pub const MAX_WAITING_REQUESTS: usize = 64;
 
 const OPCODE_QUERY: u8 = 0;
@@ -97,7 +97,7 @@ pub struct ConnectionRequest {
 #[derive(Default)]
 pub struct Requests {
     datagrams: Queue<DatagramRequest>,
-    /// Signed queries wait apart, so that a flood of them displaces no requests.
+    /// Signed queries have their own queue, so that a flood of them cannot displace other requests.
     signed: Queue<DatagramRequest>,
     connections: Queue<ConnectionRequest>,
     lost: AtomicU64,

@@ -182,8 +182,8 @@ pub fn join_private<A: Address>(entry: ClassEntry, ranges: &mut [MergedRange<A>]
 
 /// The index of the first range, and of each range whose entry differs from that of the range before.
 ///
-/// Each index is written, and overwritten by the next one unless it is kept: a branch that cannot be predicted takes
-/// several times as long.
+/// Every index is written, and the next one overwrites it if it is not a change point. An `if` would be an
+/// unpredictable branch, and several times slower.
 fn change_points(classes: &[u16], entries: &[ClassEntry]) -> Vec<u32> {
     let mut indexes = vec![0; classes.len()];
     let Some(&first) = classes.first() else {

@@ -14,7 +14,7 @@ use crate::dnssec::key::{Signature, SigningKey, SIGNATURE_LENGTH};
 
 /// The number of signatures in each cache, a power of two. Each takes 80 bytes.
 const CACHE_SIZE: usize = 65_536;
-/// A signature can be in one of so many slots of a cache.
+/// The number of cache slots in which a given signature can be stored.
 const SLOTS_PER_SET: usize = 4;
 /// New signatures for invented names per second.
 const MAX_INVENTED_PER_SECOND: u32 = 4000;

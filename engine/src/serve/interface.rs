@@ -72,8 +72,8 @@ impl Interface {
         Ok(Self::of(name, index, filter, rings))
     }
 
-    /// Duplicates the descriptors, so that the caller can close its own. It must do so before the start: closing one
-    /// releases this process's locks.
+    /// Takes over an interface from another process. The descriptors are duplicated. The caller must close the
+    /// originals before the threads start, because closing one releases this process's locks.
     pub fn adopt(descriptors: InterfaceDescriptors) -> io::Result<Self> {
         if descriptors.layout != LAYOUT {
             return Err(io::Error::other("cannot take over the filter of another version"));
@@ -118,7 +118,7 @@ impl Interface {
         }
     }
 
-    /// Takes the queries to these destinations and no others. Responses that exceed the MTU leave through a socket.
+    /// Diverts only queries for these destinations to AF_XDP. Responses that exceed the MTU leave through a socket.
     pub fn select(&mut self, destinations: &[Destination], mtu: usize) -> io::Result<()> {
         self.mtu.store(mtu, Relaxed);
         self.has_destinations = !destinations.is_empty();

@@ -89,7 +89,7 @@ impl Snapshot {
         self.steered.get(name)?.find_without_cname(kind)
     }
 
-    /// The steered data like `steered_without_cname`, for a name whose hash and probable entry are known.
+    /// Like `steered_without_cname`, but faster if the name's hash and probable entry are already known.
     #[inline(always)]
     pub fn steered_without_cname_from<'s>(
         &'s self,
@@ -101,8 +101,8 @@ impl Snapshot {
         self.steered.get_from(entry, hash, name)?.find_without_cname(kind)
     }
 
-    /// Whether zone data cannot change the answer for a steered name. `question` returns bytes that begin with this name
-    /// in any case, and whether the client wants signatures. It is called only if necessary.
+    /// Whether the answer for a steered name is independent of zone data. `question` is called only if necessary. It
+    /// returns bytes that begin with the name, in upper or lower case, and whether the client wants signatures.
     #[inline(always)]
     pub fn is_unaffected_by_zones<'q>(
         &self,

@@ -29,7 +29,8 @@ def export(session: Session, without_secrets: WithoutSecrets = False) -> None:
     For example: trunkline export > gtm.yaml
     """
     sections = session.client.documents(secrets=not without_secrets).body
-    missing = [section for section in SECTIONS if section not in sections and section != "maintenance"]
+    omitted = [section for section in SECTIONS if section not in sections]
+    missing = [section for section in omitted if section != "maintenance"]
     if missing:
         names = ", ".join(missing)
         print_error(f"left out, because this token may not read them: {names} (apply --prune would delete them)")
@@ -42,11 +43,14 @@ def export(session: Session, without_secrets: WithoutSecrets = False) -> None:
 def sections_to_yaml(sections: Json) -> str:
     """The text of a YAML file for documents by section, as the node returns them."""
     documents = [parsed.document for parsed in read_data(sections, "the node")]
-    texts = [f"{section}:\n" + "".join(map(_item, bodies)) for section, bodies in sections_of(documents).items()]
+    texts = []
+    for section, bodies in sections_of(documents).items():
+        items = "".join(map(_list_item, bodies))
+        texts.append(f"{section}:\n{items}")
     return "\n".join(texts)
 
 
-def _item(body: Json) -> str:
+def _list_item(body: Json) -> str:
     """A document as an item of a YAML list, exactly as `to_yaml` would write it.
 
     PyYAML needs a minute for 100,000 documents, so the text of repeated fields is cached.
@@ -61,7 +65,7 @@ def _field(name: str, value: Json) -> str:
         return f"{name}: {value}\n"
     if name in RECORD_FIELDS and value:
         return "".join([f"{name}:\n", *map(_record_set, value)])
-    marshalled = marshal.dumps((name, value), 2)
+    marshalled = marshal.dumps((name, value), 2)  # a key for the cache, because lists and dicts are not hashable
     if len(marshalled) < MAX_CACHED_FIELD:
         return _marshalled_field(marshalled)
     return _marshalled_field.__wrapped__(marshalled)  # without the cache
@@ -83,7 +87,7 @@ MAX_CACHED_TEXT = 20
 """Texts with fewer characters are cached, because they are often repeated."""
 
 _QUOTED = re.compile(r'"[ !#-&(-\[\]-~]*"')
-"""Record data in double quotes, which YAML encloses in single quotes."""
+"""Printable ASCII in double quotes, without other quotes or backslashes. YAML encloses it in single quotes."""
 
 MAX_CACHED_FIELD = 2000
 """Fields with fewer bytes are cached. Larger ones are rarely repeated."""
@@ -93,19 +97,23 @@ MAX_CACHED_FIELD = 2000
 def _marshalled_field(marshalled: bytes) -> str:
     """The lines of a field, indented except for the first."""
     name, value = marshal.loads(marshalled)
-    return _as_block(_short({name: value})).removeprefix("- ")
+    return _as_block(_with_short_references({name: value})).removeprefix("- ")
 
 
 def _record_set(record_set: Json) -> str:
     """A record set of a zone, as an item of a list."""
-    lines = [f"{name}: {_inline_value(value)}\n" for name, value in record_set.items()]
-    if all(": \n" not in line and len(line) < MAX_LINE_LENGTH for line in lines):
+    texts = {name: _inline_value(value) for name, value in record_set.items()}
+    lines = [f"{name}: {text}\n" for name, text in texts.items()]
+    if all(texts.values()) and all(len(line) < MAX_LINE_LENGTH for line in lines):
         return "  - " + "    ".join(lines)
     return _as_block({"records": [record_set]}).removeprefix("- records:\n")
 
 
 def _as_block(fields: Json) -> str:
-    """Fields as an item of a list, each on its own line. PyYAML writes that style only if one of them is a list."""
+    """Fields as an item of a list, each on its own line.
+
+    PyYAML writes that style only if a field is a list, so the dummy field `end` is added and then cut off.
+    """
     return to_yaml([{**fields, "end": [0]}]).removesuffix("  end: [0]\n")
 
 
@@ -145,7 +153,7 @@ def to_yaml(data: Json) -> str:
     )
 
 
-def _short(body: Json) -> Json:
+def _with_short_references(body: Json) -> Json:
     """A document with its references in their shortest form."""
     target_fields = {"pools": "pool", "addresses": "address", "monitors": "monitor"}
     return {

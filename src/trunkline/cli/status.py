@@ -86,13 +86,15 @@ def incident_text(incident: Incident, now: float) -> Text:
     title = incident.name if incident.kind == "address" else document_title(incident.kind, incident.name)
     since = f" for {duration(now - incident.since)}" if incident.since else ""
     style = "red" if incident.unavailable or incident.state == "held" else "yellow"
-    state = "partly down" if incident.state == "down" and incident.lines else STATES.get(incident.state, incident.state)
+    is_partly_down = incident.state == "down" and bool(incident.lines)
+    state = "partly down" if is_partly_down else STATES.get(incident.state, incident.state)
     return Text.assemble((f"{title} {state}", style), f"{since}: {incident.because}\n  {incident.effect}")
 
 
 def duration(seconds: float) -> str:
     """A duration in its largest unit: 45 s, 2 min, 5 h, 3 days."""
-    size, unit = next(((size, unit) for size, unit in UNITS if seconds >= size), UNITS[-1])
+    fitting_units = [(size, unit) for size, unit in UNITS if seconds >= size]
+    size, unit = fitting_units[0] if fitting_units else UNITS[-1]
     number = int(max(0.0, seconds) // size)
     return count(number, unit) if unit == "day" else f"{number} {unit}"
 

@@ -16,7 +16,7 @@ from trunkline.results.status import AddressStatus, DomainStatus, MonitorStatus,
 D = TypeVar("D", bound=Document)
 
 CACHED_STATES = 8
-"""Size of caches whose keys are states: one for each of the tokens in use."""
+"""The size of caches that are keyed by a ConsoleState. Each token in use has its own state."""
 
 
 class DocumentId(NamedTuple):
@@ -53,11 +53,11 @@ class ConsoleState:
 
     States are compared by identity, so that results computed from a state can be cached for all pages.
 
-    The feed's state has `locations` and the documents of kinds with few of them. `NodeReader` adds other documents,
-    with everything that they use, and their status rows.
+    The state from the live feed has `locations`, and the documents of kinds that are few in number. `NodeReader` adds
+    other documents, the documents that they refer to, and their status rows.
 
-    `error` says why there is no newer state, and is None while the node responds; `last_response` is the time of the
-    last response before it (Unix time). `is_unauthorized` means that the token is no longer valid.
+    `error` says why there is no newer state, and is None while the node responds. `last_response` is the Unix time of
+    the last response before that error. `is_unauthorized` means that the token is no longer valid.
     """
 
     status: NodeStatus | None = None

@@ -22,7 +22,7 @@ UPDATE_INTERVAL = 2.0
 """Seconds between two updates of the chart."""
 
 MAX_STEPS = 120
-"""Steps of the time axis: as many as the node keeps checks."""
+"""Maximum number of steps on the time axis. It equals the number of checks that the node keeps."""
 
 
 def draw_latencies(session: DraftSession, id: DocumentId) -> None:
@@ -72,7 +72,8 @@ def latencies_by_step(checks: Sequence[Check], axis: Axis) -> Values:
         checks_by_step.setdefault(int(axis.position(check.at)), []).append(check)
     values: list[float | None] = [None] * axis.steps
     previous: list[Check] = []
-    for step in range(max(checks_by_step, default=-1) + 1):
+    last_step = max(checks_by_step, default=-1)
+    for step in range(last_step + 1):
         current = checks_by_step.get(step, previous)
         answered = _milliseconds(current)
         if answered and len(answered) == len(current):

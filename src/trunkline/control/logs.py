@@ -43,7 +43,7 @@ class _Log(NamedTuple):
     name: str
     adapter: TypeAdapter[Any]
     sentence_fields: Mapping[str, str]
-    """For each field with a reason, the field that has it as a sentence. Earlier releases logged only the sentence."""
+    """Field with a reason → field with that reason as a sentence. Entries of earlier releases have only the latter."""
 
 
 _LOGS: Mapping[type[Logged], _Log] = {
@@ -73,9 +73,9 @@ def _fields(log: _Log, entry: LogEntry) -> dict[str, Any]:
 
 
 async def read_moments(node: Node, *, first: str | None, limit: int, **filters: Any) -> tuple[LoggedMoment, ...]:
-    """The changed answers by time, newest first. Access domains with the text `first` in their name are listed first.
+    """The changed answers by time, newest first. Access domains whose name contains `first` lead each list.
 
-    Earlier releases logged no moments, so theirs are made from the single changes.
+    Earlier releases logged only single changes, so the moments of that time are built from these changes.
     """
     store = node.store
     moments = list(await store.read_log(MOMENT, limit=limit, **filters))
@@ -130,9 +130,9 @@ def _changed_answers(group: Mapping[str, Any], preferred_text: str, max_names: i
 async def history(node: Node, *, reader: Role, changes: int | None = None, **filters: Any) -> tuple[HistoryEntry, ...]:
     """The last writes, newest first. The `filters` are those of `Store.history`.
 
-    The contents of tokens, of internal objects and of objects that the `reader` may not read are left out, and secrets
-    that it may not read are hidden. With `changes`, each write has at most that many changes, and these have only the
-    fields that differ.
+    Tokens, internal objects and objects that the `reader` may not read are listed without their contents. Secrets are
+    hidden unless the `reader` may read them. `changes` limits the number of changes for each write, and reduces each
+    change to the fields that differ.
     """
 
     def history_entry(write: Write) -> HistoryEntry:

@@ -43,7 +43,7 @@ MAX_SUGGESTIONS = 5
 MAX_LIST_LENGTH = 65_535
 """The engine stores positions of pools and addresses in 16 bits, so the settings cannot allow longer lists."""
 
-CHECK_ALL = (Zone.kind, CustomLine.kind, Settings.kind, ContactGroup.kind)
+KINDS_AFFECTING_ALL = (Zone.kind, CustomLine.kind, Settings.kind, ContactGroup.kind)
 """A change of these kinds can affect any document. Access domains do not name their zone, limits apply to all, and
 references to custom lines and contact groups are not indexed."""
 
@@ -54,21 +54,20 @@ them."""
 _IN_QUOTES = re.compile(f"{TYPOGRAPHIC_QUOTES.pattern}(.+){TYPOGRAPHIC_QUOTES.pattern}")
 
 _PLAIN_DOMAIN_NAME = re.compile(r"(?:\*\.)?[a-z0-9_.-]*[a-z]")
-"""Most domain names, which are not refused: no URL, address or other wildcard ends like this."""
+"""Matches most valid domain names, but no URL, IP address or misplaced wildcard."""
 
 
 def check(config: Config, known_lines: Container[str], changed: Iterable[Key] | None = None) -> list[Problem]:
-    """Every problem between the documents of a config. `known_lines` are the codes of the system lines, which are
-    built in.
+    """Every problem between the documents of a config. `known_lines` are the codes of the built-in lines.
 
     With `changed`, only documents that these can have affected are checked. The location of a problem is "kind key",
     because the file that a document came from is not known here.
     """
     problems: list[Problem] = []
-    once = OncePerSettings()
+    once_per_settings = OncePerSettings()
     cycles = cname_cycles(config)
     for document in _affected(config, changed):
-        for problem in findings(_problems_of, document, config, known_lines, once, cycles):
+        for problem in findings(_problems_of, document, config, known_lines, once_per_settings, cycles):
             if isinstance(problem, MissingReference) and len(problems) < MAX_SUGGESTIONS:
                 problem = problem.with_suggestion()
             problems.append(problem.at(f"{document.kind} {document.key}"))
@@ -107,22 +106,26 @@ def invisible_characters(name: str) -> Iterator[Reason]:
 
 
 def _problems_of(
-    document: Document, config: Config, known_lines: Container[str], once: OncePerSettings, cycles: CnameCycles
+    document: Document,
+    config: Config,
+    known_lines: Container[str],
+    once_per_settings: OncePerSettings,
+    cycles: CnameCycles,
 ) -> Iterable[FieldProblem]:
-    """Documents of other kinds need no check against other documents."""
+    """The problems between this document and others. Kinds that are not listed here cannot have any."""
     match document:
         case Address():
-            return _of_address(document, config)
+            return _address_problems(document, config)
         case Pool():
-            return _of_pool(document, config, known_lines)
+            return _pool_problems(document, config, known_lines)
         case AccessDomain():
-            targets = once(cname_targets, document, config)
-            steering_problems = once(_of_steering, document, config, known_lines)
+            targets = once_per_settings(cname_targets, document, config)
+            steering_problems = once_per_settings(_steering_problems, document, config, known_lines)
             return chain(steering_problems, check_zone_rules(document, config, targets, cycles))
         case Zone():
             return zone_problems(document)
         case Monitor():
-            return _of_monitor(document, config)
+            return _monitor_problems(document, config)
         case Location():
             return _unknown_lines("lines", document.lines, config, known_lines)
         case CustomLine() if document.name in known_lines:
@@ -135,31 +138,31 @@ def _problems_of(
             alternative = Reason("or_delete_maintenance", name=document.name)
             return [missing("name", "address", document.name, config.addresses, alternative)]
         case Settings():
-            return _of_settings(document, config)
+            return _settings_problems(document, config)
     return ()
 
 
-def _of_settings(settings: Settings, config: Config) -> FieldProblems:
+def _settings_problems(settings: Settings, config: Config) -> FieldProblems:
     if settings.alerts.time_zone and not settings.alerts.zone:
         yield FieldProblem("alerts.time_zone", Reason("unknown_time_zone", name=settings.alerts.time_zone))
     yield from _missing("alert_groups", "contact_group", settings.alert_groups, config.contact_groups)
 
 
-def _of_monitor(monitor: Monitor, config: Config) -> FieldProblems:
+def _monitor_problems(monitor: Monitor, config: Config) -> FieldProblems:
     yield from monitor.problems()
     yield from _missing("places", "place", monitor.places, config.location_documents)
     referrers = config.addresses_of_monitor.get(monitor.name, ())
     yield from _above_limit("", len(referrers), "references_per_monitor", config)
 
 
-def _of_address(address: Address, config: Config) -> FieldProblems:
+def _address_problems(address: Address, config: Config) -> FieldProblems:
     if address.monitors:
-        yield from _of_tasks(address, config)
+        yield from _task_list_problems(address, config)
     referrers = config.pools_of_address.get(address.name, ())
     yield from _above_limit("", len(referrers), "references_per_address", config)
 
 
-def _of_tasks(address: Address, config: Config) -> FieldProblems:
+def _task_list_problems(address: Address, config: Config) -> FieldProblems:
     """An address may have a monitor twice, but for different ports."""
     tasks: list[tuple[str, int | None]] = []
     for index, ref in enumerate(address.monitors):
@@ -168,14 +171,14 @@ def _of_tasks(address: Address, config: Config) -> FieldProblems:
         if monitor is None:
             yield missing(f"monitors.{index}.monitor", "monitor", ref.monitor, config.monitors)
         else:
-            yield from _of_task(f"monitors.{index}", ref, monitor, address)
+            yield from _task_problems(f"monitors.{index}", ref, monitor, address)
     yield from duplicate_members("monitors", "monitor", tasks)
     yield from _above_limit("monitors", len({name for name, _ in tasks}), "monitors_per_address", config)
     ports = {port for name, port in tasks if port and name in config.monitors}
     yield from _above_limit("monitors", len(ports), "ports_per_address", config)
 
 
-def _of_task(field: str, ref: MonitorReference, monitor: Monitor, address: Address) -> FieldProblems:
+def _task_problems(field: str, ref: MonitorReference, monitor: Monitor, address: Address) -> FieldProblems:
     """Whether the monitor can check this address: its port, and its IP version."""
     if not monitor.takes_port and ref.port is not None:
         reason = Reason("monitor_without_port", monitor=ref.monitor, protocol=monitor.protocol)
@@ -187,7 +190,7 @@ def _of_task(field: str, ref: MonitorReference, monitor: Monitor, address: Addre
         yield FieldProblem(f"{field}.monitor", reason)
 
 
-def _of_pool(pool: Pool, config: Config, known_lines: Container[str]) -> FieldProblems:
+def _pool_problems(pool: Pool, config: Config, known_lines: Container[str]) -> FieldProblems:
     yield from duplicate_members("addresses", "address", [(ref.address, None) for ref in pool.addresses])
     endpoints: dict[str, str] = {}
     for index, ref in enumerate(pool.addresses):
@@ -209,12 +212,12 @@ def _of_pool(pool: Pool, config: Config, known_lines: Container[str]) -> FieldPr
     yield from _above_limit("addresses", len(pool.addresses), "addresses_per_pool", config)
     referrers = config.domains_of_pool.get(pool.name, ())
     yield from _above_limit("", len(referrers), "references_per_pool", config)
-    yield from _of_lines("addresses", pool.addresses, config, known_lines)
+    yield from _line_problems("addresses", pool.addresses, config, known_lines)
 
 
-def _of_steering(domain: SteeringSettings, config: Config, known_lines: Container[str]) -> FieldProblems:
+def _steering_problems(domain: SteeringSettings, config: Config, known_lines: Container[str]) -> FieldProblems:
     yield from duplicate_members("pools", "pool", [(ref.pool, None) for ref in domain.pools])
-    yield from _of_lines("pools", domain.pools, config, known_lines)
+    yield from _line_problems("pools", domain.pools, config, known_lines)
     wanted = ANSWERS_WITH[domain.type]
     for index, ref in enumerate(domain.pools):
         pool = config.pools.get(ref.pool)
@@ -223,27 +226,27 @@ def _of_steering(domain: SteeringSettings, config: Config, known_lines: Containe
         elif pool.type not in wanted:
             reason = Reason("pool_of_other_type", name=ref.pool, held=pool.type, type=domain.type, wanted=wanted)
             yield FieldProblem(f"pools.{index}.pool", reason)
-    yield from _of_mixed_types(domain, config)
+    yield from _mixed_type_problems(domain, config)
     yield from _missing("alert_groups", "contact_group", domain.alert_groups, config.contact_groups)
     yield from _above_limit("pools", len(domain.pools), "pools_per_access_domain", config)
 
 
-def _of_mixed_types(domain: SteeringSettings, config: Config) -> FieldProblems:
+def _mixed_type_problems(domain: SteeringSettings, config: Config) -> FieldProblems:
     """A policy that answers with several pools at once cannot combine IP addresses and a CNAME."""
     if len(domain.pools) < 2 or not find_policy(domain.policy).several:
         return
     pools = [(index, config.pools[ref.pool]) for index, ref in enumerate(domain.pools) if ref.pool in config.pools]
-    of_names = [(index, pool.name) for index, pool in pools if pool.type == "domain"]
-    of_addresses = [(index, pool.name) for index, pool in pools if pool.type != "domain"]
-    if of_names and of_addresses:
-        index, name = of_addresses[0]
-        other_index, other = of_names[0]
+    cname_pools = [(index, pool.name) for index, pool in pools if pool.type == "domain"]
+    ip_pools = [(index, pool.name) for index, pool in pools if pool.type != "domain"]
+    if cname_pools and ip_pools:
+        index, name = ip_pools[0]
+        other_index, other = cname_pools[0]
         policies = tuple(name for name, policy in all_policies().items() if not policy.several)
         reason = Reason("pools_of_two_types", policy=domain.policy, name=name, other=other, policies=policies)
         yield FieldProblem(f"pools.{max(index, other_index)}.pool", reason)
 
 
-def _of_lines(field: str, shares: Iterable[Share], config: Config, known_lines: Container[str]) -> FieldProblems:
+def _line_problems(field: str, shares: Iterable[Share], config: Config, known_lines: Container[str]) -> FieldProblems:
     for index, share in enumerate(shares):
         for code in share.lines:
             if code not in known_lines:
@@ -276,7 +279,7 @@ def _above_limit(field: str, count: int, setting: str, config: Config) -> Sequen
 def _affected(config: Config, changed: Iterable[Key] | None) -> Iterable[Document]:
     """The documents to check; all of them without `changed`."""
     keys = None if changed is None else set(changed)
-    if keys is None or any(kind in CHECK_ALL for kind, _ in keys):
+    if keys is None or any(kind in KINDS_AFFECTING_ALL for kind, _ in keys):
         return config.documents.values()
     affected = config.dependents(keys)
     for key in keys:

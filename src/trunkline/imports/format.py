@@ -17,8 +17,8 @@ Progress = Callable[[int, int], None]
 
 @dataclass(frozen=True, slots=True)
 class ImportOptions:
-    """Options of an import. `line` is the line of a plain list of networks. With `cities`, the evidence of networks in
-    mainland China is the city. The reader appends messages to `notices`."""
+    """Options of an import. `line` is the line of a plain list of networks. With `cities`, networks in mainland China
+    get their city as `evidence`. The reader appends messages to `notices`."""
 
     line: str = ""
     cities: bool = False

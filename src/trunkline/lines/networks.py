@@ -38,7 +38,7 @@ PRIVATE = (
     "fc00::/7",
     "fe80::/10",
 )
-"""The networks that clients have inside their own network, whatever carrier they are on."""
+"""Private networks: their addresses say nothing about a client's carrier."""
 
 SPECIAL_V4 = (
     "0.0.0.0/8",

@@ -128,7 +128,10 @@ class _Ping:
 
 
 def _echo_request(family: socket.AddressFamily, number: int, token: bytes) -> bytes:
-    """Type, code, checksum, identifier (left to the kernel, or zero: the token identifies packets), number, token."""
+    """An ICMP packet: type, code, checksum, identifier, sequence number, and the token as payload.
+
+    The identifier is zero, unless the kernel sets it: replies are recognized by the token.
+    """
     packet = struct.pack("!BBHHH", _ECHO_REQUEST_TYPE[family], 0, 0, 0, number) + token
     if family == socket.AF_INET6:
         return packet  # the kernel adds the checksum (RFC 3542 section 3.1)

@@ -21,7 +21,10 @@ def shell_word(text: str) -> str:
 
 
 def _quoted(part: re.Match[str]) -> str:
-    return f"\\{part[0]}" if part["special"] else f"'{part[0]}'"
+    text = part[0]
+    if part["special"]:
+        return "\\" + text
+    return f"'{text}'"
 
 
 def shell_arguments(*texts: str) -> str:

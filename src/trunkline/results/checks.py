@@ -42,8 +42,8 @@ class LocationStatus:
     """A location from which health checks run.
 
     `tasks` is the number of its health checks. `heard` is the time of its last contact, in seconds since the epoch.
-    `here` says that this node itself checks from this location, and `node` that some node does. `silent` says that the
-    location has checks but no current report. `lines` are the lines that it is on, except `default`.
+    `here` is true if this node checks from the location, and `node` if any node does. `silent` is true if the location
+    has checks but no current report. `lines` are the lines that it is on, except `default`.
     """
 
     name: str

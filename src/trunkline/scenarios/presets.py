@@ -198,8 +198,8 @@ def read_scenario(code: str, data: Any) -> Scenario:
 def next_steps(scenario: Scenario, *, new_zone: bool, lines: Collection[str] = ()) -> tuple[str, ...]:
     """What the user should do next, with one sentence for each step.
 
-    `new_zone` says that the scenario has created its zone. `lines` are the lines that have locations whose results are
-    not yet used by line.
+    `new_zone` says that the scenario has created its zone. `lines` are the lines on which there are locations, while
+    the setting `by_line` is still off.
     """
     key = scenario.key
     steps = []

@@ -1,6 +1,6 @@
 """The base classes of preset scenarios: an access domain, and its zone if that is created too.
 
-The scenario `custom` has nothing else. The others have servers: one monitor, and addresses in pools.
+The scenario `custom` creates nothing else. All other scenarios also create a monitor, addresses and pools.
 """
 
 from __future__ import annotations
@@ -136,7 +136,9 @@ class Scenario(Part):
     def _address_records(self) -> list[dict[str, Any]]:
         """A and AAAA records for the name servers inside the zone. A single name server gets all addresses."""
         servers = self._own_nameservers
-        owners = servers * len(self.nameserver_addresses) if len(servers) == 1 else servers
+        owners = servers
+        if len(servers) == 1:
+            owners = servers * len(self.nameserver_addresses)
         addresses: dict[tuple[str, str], list[str]] = {}
         for owner, address in zip(owners, self.nameserver_addresses, strict=False):
             type_ = "AAAA" if endpoint_type(address) == "IPv6" else "A"
@@ -234,8 +236,8 @@ class ServerScenario(Scenario):
         names: dict[str, str] = {}
         for plan in self.pools():
             for server in plan.servers:
-                names.setdefault(server.endpoint, self._named(server.title))
-        monitor = self._named("check")
+                names.setdefault(server.endpoint, self._prefixed(server.title))
+        monitor = self._prefixed("check")
         addresses = (
             build_document("addresses", name=name, endpoint=endpoint, monitors=[monitor], **self.address_fields)
             for endpoint, name in names.items()
@@ -249,7 +251,7 @@ class ServerScenario(Scenario):
     def _named_pools(self) -> Iterator[tuple[str, PoolPlan]]:
         """The name and plan of each pool."""
         plans = self._non_empty_pools()
-        names = self.pool_names or [self._named(plan.title) for plan in plans]
+        names = self.pool_names or [self._prefixed(plan.title) for plan in plans]
         return zip(names, plans, strict=True)
 
     def _monitor(self, name: str) -> Document:
@@ -273,7 +275,7 @@ class ServerScenario(Scenario):
             addresses=[{"address": names[server.endpoint], "weight": server.weight} for server in by_endpoint.values()],
         )
 
-    def _named(self, title: str) -> str:
+    def _prefixed(self, title: str) -> str:
         return f"{self.name_prefix} {title}"
 
 

@@ -42,16 +42,35 @@ PUBLIC_LENGTH = 64
 
 _HEAD = struct.Struct("<4sHHQ")
 _FRAME = struct.Struct("<QI")
-_CLASSES = struct.Struct("<BIII")
+_CLASSES = struct.Struct("<III")
 _SET = struct.Struct("<HIH")
 _STEERED = struct.Struct("<HIIH")
-_FOLLOWING = struct.Struct("<HI")
+_PLAN_CHANGE = struct.Struct("<HI")
 _LIST = struct.Struct("<BH")
-_OPTIONS = struct.Struct("<BBHIB")
-_LIMITS = struct.Struct("<B5IHH")
+_OPTIONS = struct.Struct("<BHIB")
+_LIMITS = struct.Struct("<5IHH")
 _U8 = struct.Struct("<B")
 _U16 = struct.Struct("<H")
 _U32 = struct.Struct("<I")
+
+
+class _Step:
+    """The first byte of each step."""
+
+    CLASSES = b"\x01"
+    REMOVE_ZONE = b"\x02"
+    PUT_ZONE = b"\x03"
+    STOP_STEERING = b"\x04"
+    PLAN = b"\x05"
+    STEER = b"\x06"
+    OPTIONS = b"\x07"
+    LIMITS = b"\x08"
+    CHANGE_PLAN = b"\x09"
+    PRIVATE = b"\x0a"
+    SIGN_ZONE = b"\x0b"
+    REQUESTS = b"\x0c"
+    CHANGE_ZONE = b"\x0d"
+    GROUPED_PLAN = b"\x0e"
 
 
 def whole(snapshot: Snapshot) -> Change:
@@ -66,7 +85,7 @@ def whole(snapshot: Snapshot) -> Change:
 
 
 def encode(change: Change) -> bytes:
-    """Raises SnapshotUnreadable if a number or a name is too large for its field."""
+    """The change as bytes. Raises SnapshotUnreadable if a number or a name is too large for its field."""
     try:
         steps = [*_steps(change)]
     except (struct.error, OverflowError) as error:
@@ -80,10 +99,11 @@ def append_frame(change: bytes) -> bytes:
 
 
 def split_frames(encoded: bytes) -> list[bytes]:
-    """The snapshot of a file and the appended changes, without an incomplete one after a crash."""
+    """Splits a file into its snapshot and the appended changes. A change that a crash left incomplete is dropped."""
     if len(encoded) < _HEAD.size:
         return [encoded]
-    offset = _HEAD.size + _HEAD.unpack_from(encoded)[-1]
+    _magic, _version, _reserved, snapshot_length = _HEAD.unpack_from(encoded)
+    offset = _HEAD.size + snapshot_length
     frames = [encoded[:offset]]
     while len(encoded) - offset >= _FRAME.size:
         length, checksum = _FRAME.unpack_from(encoded, offset)
@@ -100,14 +120,14 @@ def _steps(change: Change) -> Iterable[bytes | memoryview]:
     if change.client_classes is not None:
         yield from _classes(change.client_classes)
     for origin in sorted(change.removed_zones):
-        yield b"\x02" + _short(origin)
+        yield _Step.REMOVE_ZONE + _with_length(origin)
     for _, zone in sorted(change.zones.items()):
         yield from _zone(zone)
     for origin, names in sorted(change.changed_zones.items()):
-        yield b"\x0d" + _short(origin)
+        yield _Step.CHANGE_ZONE + _with_length(origin)
         yield from _names(names)
     for name, type_ in sorted(change.removed_steered):
-        yield b"\x04" + _short(name) + _U16.pack(type_)
+        yield _Step.STOP_STEERING + _with_length(name) + _U16.pack(type_)
     yield from _all_steered(change)
     if change.server_options is not None:
         yield _options(change.server_options)
@@ -116,13 +136,13 @@ def _steps(change: Change) -> Iterable[bytes | memoryview]:
 
 
 def _classes(table: ClientClasses) -> Iterable[bytes | memoryview]:
-    yield _CLASSES.pack(1, table.classes, len(table.v4.starts), len(table.v6.starts) // 2)
+    yield _Step.CLASSES + _CLASSES.pack(table.classes, len(table.v4.starts), len(table.v6.starts) // 2)
     yield _raw("I", table.v4.starts)
     yield _raw("H", table.v4.classes)
     yield _raw("Q", table.v6.starts)
     yield _raw("H", table.v6.classes)
     if table.private is not None:
-        yield b"\x0a" + _U16.pack(table.private)
+        yield _Step.PRIVATE + _U16.pack(table.private)
 
 
 def _raw(typecode: str, numbers: array[int]) -> memoryview:
@@ -135,16 +155,17 @@ def _raw(typecode: str, numbers: array[int]) -> memoryview:
 
 
 def _zone(zone: ZoneRecords) -> Iterable[bytes]:
-    yield b"\x03" + _short(zone.origin)
+    yield _Step.PUT_ZONE + _with_length(zone.origin)
     yield from _names(zone.names)
     if zone.keys:
-        yield b"\x0b" + _short(zone.origin) + _U8.pack(len(zone.keys)) + b"".join(map(_zone_key, zone.keys))
+        keys = b"".join(map(_zone_key, zone.keys))
+        yield _Step.SIGN_ZONE + _with_length(zone.origin) + _U8.pack(len(zone.keys)) + keys
 
 
 def _names(names: ChangedNames) -> Iterable[bytes]:
     yield _U32.pack(len(names))
     for name, sets in sorted(names.items()):
-        yield _short(name) + _U16.pack(len(sets))
+        yield _with_length(name) + _U16.pack(len(sets))
         for records in sets:
             yield _SET.pack(records.type, records.ttl, len(records.rdatas)) + _rdatas(records.rdatas)
 
@@ -160,32 +181,35 @@ def _all_steered(change: Change) -> Iterable[bytes]:
     plan_changes = sorted(change.plan_changes.items())
     put = [change.steered[name] for name in sorted_in_steps(change.steered)]
     plans = [*(plan for _, plan in plan_changes), *(entry.plan for entry in put)]
-    # Hashing a plan is slow, because it has many classes. Most entries have the same object.
+    # Hashing a plan is slow, because it has many classes. Most entries share a plan object, so each is hashed once.
     distinct = {id(plan): plan for plan in plans}
     numbers: dict[Plan, int] = {}
-    number_by_identity = {identity: numbers.setdefault(plan, len(numbers)) for identity, plan in distinct.items()}
+    number_by_identity: dict[int, int] = {}
+    for identity, plan in distinct.items():
+        number_by_identity[identity] = numbers.setdefault(plan, len(numbers))
     yield from map(_plan, numbers)
     for (name, type_), plan in plan_changes:
-        yield b"\x09" + _short(name) + _FOLLOWING.pack(type_, number_by_identity[id(plan)])
-    answers: dict[int, bytes] = {}  # many entries have the same object
+        yield _Step.CHANGE_PLAN + _with_length(name) + _PLAN_CHANGE.pack(type_, number_by_identity[id(plan)])
+    answers: dict[int, bytes] = {}  # by identity, because many entries share one tuple of answers
     for entry in put:
         encoded = answers.get(id(entry.answers))
         if encoded is None:
-            encoded = answers[id(entry.answers)] = b"".join(map(_answer, entry.answers))
+            encoded = b"".join(map(_answer, entry.answers))
+            answers[id(entry.answers)] = encoded
         head = _STEERED.pack(entry.type, entry.ttl, number_by_identity[id(entry.plan)], len(entry.answers))
-        yield b"\x06" + _short(entry.name) + head + encoded
+        yield _Step.STEER + _with_length(entry.name) + head + encoded
 
 
 def _plan(plan: Plan) -> bytes:
-    """Without lines, all classes are counted under the default one."""
+    """The step that defines a plan. If the plan has no lines, all queries are counted under the line `default`."""
     count = len(plan.answer_of_class)
     column = struct.Struct(f"<{count}H")  # three times as fast as an array
     answers = column.pack(*plan.answer_of_class)
     lines = column.pack(*plan.line_of_class) if plan.line_of_class else bytes(len(answers))
     codes = [code.encode() for code in plan.lines or (DEFAULT,)]
-    texts = b"".join(_short(code) for code in codes)
+    texts = b"".join(_with_length(code) for code in codes)
     groups = column.pack(*plan.group_of_class) if plan.group_of_class else b""
-    step = b"\x0e" if groups else b"\x05"
+    step = _Step.GROUPED_PLAN if groups else _Step.PLAN
     return b"".join([step, _U32.pack(count), answers, lines, _U16.pack(len(codes)), texts, groups])
 
 
@@ -215,19 +239,19 @@ def _rdatas(rdatas: tuple[bytes, ...]) -> bytes:
 def _options(options: ServerOptions) -> bytes:
     if any(len(secret) != SECRET_LENGTH for secret in options.secrets):
         raise SnapshotUnreadable(f"a cookie secret has {SECRET_LENGTH} bytes")
-    head = _OPTIONS.pack(7, options.extended_errors, options.tcp_idle, options.query_log, len(options.secrets))
-    texts = map(_short, (options.nsid, options.version, options.hostname))
-    requests = b"\x0c" + _U8.pack(options.requests) if options.requests else b""
-    return head + b"".join([*options.secrets, *texts, requests])
+    head = _OPTIONS.pack(options.extended_errors, options.tcp_idle, options.query_log, len(options.secrets))
+    texts = map(_with_length, (options.nsid, options.version, options.hostname))
+    requests = _Step.REQUESTS + _U8.pack(options.requests) if options.requests else b""
+    return _Step.OPTIONS + head + b"".join([*options.secrets, *texts, requests])
 
 
 def _limits(limits: Limits) -> bytes:
     udp = limits.identical, limits.all, limits.slip
     tcp = limits.connections, limits.connections_per_network, limits.query_timeout
     networks = [struct.pack("<BB", length, len(first)) + first for first, length in limits.exempt]
-    return _LIMITS.pack(8, *udp, *tcp, len(networks)) + b"".join(networks)
+    return _Step.LIMITS + _LIMITS.pack(*udp, *tcp, len(networks)) + b"".join(networks)
 
 
-def _short(text: bytes) -> bytes:
-    """A name or text of at most 255 bytes after its length."""
+def _with_length(text: bytes) -> bytes:
+    """A name or text of at most 255 bytes, preceded by its length."""
     return _U8.pack(len(text)) + text

@@ -17,13 +17,13 @@ from trunkline.store.json_object import JsonObject, encode, fields_of
 from trunkline.store.text_parts import find_part
 
 CHUNK_SIZE: Final = 2000
-"""Record sets are cut into chunks with one to two times this many."""
+"""A chunk has between this many and twice this many record sets."""
 
 MAX_CACHED_FIELDS: Final = 4
-"""Fields of zones whose chunks are cached: each may take many megabytes."""
+"""Maximum number of record fields, over all zones, whose chunks are cached. Each may take many megabytes."""
 
 _PLACEHOLDER: Final = "NaN"
-"""Stands for an unchanged chunk while a text is parsed. Python's parser reports it, and no stored text contains it."""
+"""Replaces an unchanged chunk while a text is parsed. It triggers `parse_constant`, and no stored text contains it."""
 
 _quoted = json.encoder.encode_basestring
 """Puts a text in quotes, as JSONEncoder does without `ensure_ascii`."""
@@ -52,9 +52,9 @@ def zone_text(zone: Zone) -> str:
             pieces.append(f'"{field}":[')
             for chunk in _chunks_of(zone, field):
                 pieces += [chunk.text, ","]
-            pieces[-1] = "]"
+            pieces[-1] = "]"  # replaces the last comma
         pieces.append(",")
-    pieces[-1] = "}"
+    pieces[-1] = "}"  # replaces the last comma
     return "".join(pieces)
 
 
@@ -95,11 +95,12 @@ def _parse_changed_chunks(body: JsonObject, earlier: Zone) -> tuple[Mapping[str,
         position = start + len(chunk.text)
         skipped_length = 0
     gaps.append(text[position:])
-    next_chunk = iter(matched).__next__
+    chunks_to_insert = iter(matched)
     try:
-        return json.loads(_PLACEHOLDER.join(gaps), parse_constant=lambda _: next_chunk()), unmatched
-    except (ValueError, StopIteration):  # the text is damaged, which the usual way of parsing reports
-        return fields_of(body), unmatched
+        fields = json.loads(_PLACEHOLDER.join(gaps), parse_constant=lambda _: next(chunks_to_insert))
+    except (ValueError, StopIteration):  # the text is damaged; `fields_of` reports that
+        fields = fields_of(body)
+    return fields, unmatched
 
 
 def _record_sets(items: Iterable[Any], reusable: Mapping[Any, RecordSet]) -> tuple[RecordSet, ...]:

@@ -36,7 +36,7 @@ pub struct Batch {
 // SAFETY: the raw pointers refer to heap memory that the batch owns.
 unsafe impl Send for Batch {}
 
-/// The parts that most queries and responses use are in two cache lines.
+/// The memory for one datagram. The layout keeps what most queries and responses use within two cache lines.
 #[repr(C, align(64))]
 struct Slot {
     sender: AddressStorage,

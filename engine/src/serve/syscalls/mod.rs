@@ -7,8 +7,8 @@
 //! waiting     epoll, poll, eventfd
 //! ```
 //!
-//! Each function is safe to call: pointers for the kernel refer to values that outlive the call, with the lengths of
-//! these values.
+//! Each function is safe to call: every pointer that the kernel gets refers to a value that outlives the call, and is
+//! passed with the length of that value.
 
 #![allow(unsafe_code)]
 

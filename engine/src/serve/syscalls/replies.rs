@@ -24,7 +24,7 @@ impl ReturnPath {
     /// `control` is what the kernel reported with the datagram; zeros if the socket has a single address.
     pub(super) fn new(socket: &Arc<OwnedFd>, client: &AddressStorage, control: &Control) -> Self {
         let mut control = *control;
-        // SAFETY: the control bytes are longer than such a header, as aligned, and plain numbers.
+        // SAFETY: `control` is larger than a `cmsghdr`, has the same alignment, and holds only plain numbers.
         let length = unsafe { (*(&raw const control).cast::<libc::cmsghdr>()).cmsg_len };
         let control_length = if length > 0 {
             clear_interface(&mut control, length)
@@ -55,7 +55,7 @@ impl ReturnPath {
             ),
         };
         let mut control = Control::default();
-        // SAFETY: the control bytes are as aligned as such a header, and have room for it and either data.
+        // SAFETY: `control` has the alignment of a `cmsghdr`, and room for the header and the IPv4 or IPv6 data.
         unsafe {
             let header = (&raw mut control).cast::<libc::cmsghdr>();
             (*header).cmsg_level = level;

@@ -16,18 +16,21 @@ from trunkline.console.parts.widgets import Text, named
 from trunkline.documents.words import items_of
 from trunkline.errors import TrunklineError
 
-KEYS = """(event) => {
+ON_KEY = """(event) => {
   if (event.isComposing) return;
-  const input = event.target, options = [...input.parentElement.querySelectorAll("[role=option]")];
-  const at = options.findIndex((one) => one.ariaSelected === "true"), step = {ArrowDown: 1, ArrowUp: -1}[event.key];
+  const input = event.target;
+  const options = [...input.parentElement.querySelectorAll("[role=option]")];
+  const selected = options.findIndex((option) => option.ariaSelected === "true");
+  const step = {ArrowDown: 1, ArrowUp: -1}[event.key];
   if (event.key === "Enter") {
-    const isMoved = at >= 0 && input.getAttribute("aria-activedescendant") === options[at].id;
-    if (isMoved || input.value.trim()) emit("enter", input.value, isMoved ? options[at].dataset.value : "");
+    const isChosen = selected >= 0 && input.getAttribute("aria-activedescendant") === options[selected].id;
+    if (isChosen || input.value.trim()) emit("enter", input.value, isChosen ? options[selected].dataset.value : "");
     input.value = "";
     input.removeAttribute("aria-activedescendant");
   } else if (step && options.length) {
-    const next = options.at((Math.max(at, step < 0 ? 0 : -1) + step) % options.length);
-    options.forEach((one) => one.ariaSelected = one === next);
+    const start = selected < 0 && step < 0 ? 0 : selected;  /* without a selection, ArrowUp goes to the last option */
+    const next = options.at((start + step) % options.length);
+    options.forEach((option) => { option.ariaSelected = (option === next); });
     input.setAttribute("aria-activedescendant", next.id);
     next.scrollIntoView({block: "nearest"});
   } else if (step) emit("open", input.value, "");
@@ -38,9 +41,9 @@ KEYS = """(event) => {
 """Enter sends the text, not the first suggestion, which may still belong to an earlier text. While an input method
 composes characters, the keys are left to the input method."""
 
-TYPE = '({target}) => { target.removeAttribute("aria-activedescendant"); emit("open", target.value, ""); }'
+ON_INPUT = '({target}) => { target.removeAttribute("aria-activedescendant"); emit("open", target.value, ""); }'
 
-CLICK = """(event) => {
+ON_OPTION_CLICK = """(event) => {
   event.preventDefault();
   const option = event.target.closest("[role=option]"), input = event.currentTarget.parentElement.firstElementChild;
   if (option) { emit("enter", input.value, option.dataset.value); input.value = ""; }
@@ -49,7 +52,7 @@ CLICK = """(event) => {
 
 
 class Option(NamedTuple):
-    """`value` is what is added. `is_exact`: the text names it completely."""
+    """A suggestion. Choosing it adds `value`. `is_exact` says that the typed text is its complete name."""
 
     value: str
     label: str
@@ -86,17 +89,19 @@ class Picker:
         self.input.props["placeholder"] = placeholder or label
         self.input.props.update({"aria-controls": self._list.html_id, "aria-describedby": self._error.html_id})
         for element, event, script in (
-            (self.input, "keydown", KEYS),
-            (self.input, "input", TYPE),
-            (self.input, "click", TYPE),
-            (self._list, "mousedown", CLICK),
+            (self.input, "keydown", ON_KEY),
+            (self.input, "input", ON_INPUT),
+            (self.input, "click", ON_INPUT),
+            (self._list, "mousedown", ON_OPTION_CLICK),
         ):
             element.on(event, lambda sent: self._receive(*sent.args), js_handler=script)
 
     async def finish(self) -> bool:
         """Before a form is saved: adds what is typed, if it is complete. Returns False if text is left."""
         async with self._adding:
-            return not self._text.strip() or await self._enter(self._text, must_be_exact=True)
+            if not self._text.strip():
+                return True
+            return await self._enter(self._text, must_be_exact=True)
 
     async def _receive(self, action: str, text: str, chosen: str) -> None:
         self._text = "" if action == "enter" else text
@@ -113,7 +118,8 @@ class Picker:
         text = self._text
         options = await self._suggest(text.strip())
         if self._is_open and text == self._text:
-            self._show(options, is_first_selected=bool(text.strip()) and len(_exact(options)) < 2)
+            is_ambiguous = len(_exact(options)) > 1
+            self._show(options, is_first_selected=bool(text.strip()) and not is_ambiguous)
 
     async def _enter(self, text: str, chosen: str = "", *, must_be_exact: bool = False) -> bool:
         self._is_open = False
@@ -151,11 +157,12 @@ class Picker:
         """The options for the whole text, or for each of its items if it is meant as a list."""
         for_whole = await self._suggest(text)
         items = items_of(text)
-        if items in ([], [text]) or _exact(for_whole):
+        is_list = bool(items) and items != [text]
+        if not is_list or _exact(for_whole):
             return {text: for_whole}
         by_item = {item: await self._suggest(item) for item in items}
         best_values = [options[0].value for options in by_item.values() if options]
-        # "web1, web10" has the words of web10, but that match alone would drop web1.
+        # The whole text "web1, web10" matches web10. It is still a list, or web1 would be lost.
         if not for_whole or for_whole[0].value in best_values:
             return by_item
         return {text: for_whole}

@@ -27,14 +27,14 @@ from trunkline.console.timeline import Entry, Query, read_timeline
 BATCH_SIZE = 25
 """Entries that are shown at first, and added on request."""
 
-MAX_SEARCH = 200
-"""Characters of a search."""
+MAX_SEARCH_LENGTH = 200
+"""Longer search texts are cut to this many characters."""
 
 LOG_DELAY = 1.0
 """Seconds after a change until the logs are read once more: the node answers first, and then logs."""
 
 REREAD_PERIOD = 900.0
-"""Seconds of the logs that a search reads again after a change: deliveries of alerts are tried for so long."""
+"""After a change, a search rereads the last this many seconds of the logs: alert deliveries are retried that long."""
 
 SECTIONS = {"": "Overview", "alerts": "Alerts", "switches": "Answers", "standings": "Health", "writes": "Configuration"}
 """Name of the log → title of its section."""
@@ -57,7 +57,7 @@ class _Listing(NamedTuple):
 async def build(ctx: PageContext) -> None:
     """`?log=` selects the log, `?sought=` is a search text. New entries appear live."""
     t = ctx.t
-    log = ctx.query.get("log", "").replace("deliveries", "alerts")
+    log = ctx.query.get("log", "").replace("deliveries", "alerts")  # deliveries are shown with their alerts
     log = log if log in SECTIONS else ""
     draw_planned(ctx)
     with ui.element("div").classes("row between event-sections"):
@@ -99,7 +99,8 @@ class _Timeline:
         self._ctx.on_update(self._update)
 
     def _update(self, state: ConsoleState) -> None:
-        if self._search.value or self._second_read:
+        is_first_update = self._second_read is None
+        if self._search.value or not is_first_update:  # otherwise `follow` has just read the entries
             self._refresh.request()
         if self._second_read:
             self._second_read.cancel()
@@ -116,10 +117,10 @@ class _Timeline:
     def _query(self) -> Query:
         since, until = map(self._time, self._period)
         text = (self._search.value or "").strip()
-        return Query(self._logs, text[:MAX_SEARCH], since, until)
+        return Query(self._logs, text[:MAX_SEARCH_LENGTH], since, until)
 
     def _time(self, field: ui.input) -> float | None:
-        """The Unix time in an input, or None while it is incomplete. Browsers report years such as 0002 meanwhile."""
+        """The Unix time in an input, or None if it is incomplete. A half-typed year, such as 0002, gives the time 0."""
         with suppress(ValueError, OverflowError):
             return max(0.0, parse_time(self._t, field.value or ""))
         return None

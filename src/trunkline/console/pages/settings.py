@@ -40,7 +40,7 @@ NO_AGENT = State("unknown", "pending", "No agent")
 NO_CHECKS = State("unknown", "pending", "No checks")
 
 EXAMPLE_URL = "https://ns1.example.com:8443"
-"""Stands in for a URL that leads to the node only on the node's own machine."""
+"""Shown instead of the node's URL if that URL works only on the node's own machine."""
 
 LOCAL_TOKEN = "local"
 """The token in the state folder. It cannot be revoked here, because the node would create it again."""
@@ -65,7 +65,7 @@ async def build(ctx: PageContext) -> None:
     match chosen:
         case "own":
             await _draw_token(ctx)
-            _draw_choices(t)
+            _draw_browser_preferences(t)
         case "tokens":
             Tokens(ctx)
         case "places":
@@ -90,7 +90,7 @@ async def _draw_token(ctx: PageContext) -> None:
         widgets.Text("p", t(ROLE_DESCRIPTIONS.get(user.role, user.role)), "quiet")
 
 
-def _draw_choices(t: Translator) -> None:
+def _draw_browser_preferences(t: Translator) -> None:
     with widgets.panel(t("This browser")), ui.element("div").classes("form"):
         language = ui.select(dict(LANGUAGES), label=t("Language"), value=t.language)
         language.on_value_change(lambda: save_choice("language", language.value))
@@ -117,7 +117,7 @@ def _draw_locations(ctx: PageContext) -> None:
 
         def show(location: LocationStatus) -> None:
             start.set_visibility(not (location.here or location.node))
-            for button in changes:  # the location of a node needs no document
+            for button in changes:  # a node's own location may have no document to edit or delete
                 button.set_visibility(ctx.may_change(Location.kind) and name in ctx.state.of_kind(Location))
 
         return show
@@ -137,8 +137,9 @@ def _location_cells(t: Translator, location: LocationStatus) -> tuple[str | Cell
     about = " · ".join(filter(None, (location.city, location.carrier, location.remark)))
     lines = t("On the lines: {lines}", lines=" › ".join(map(t.line, location.lines))) if location.lines else ""
     contact = t("none yet") if location.heard is None else ago(t, location.heard)
+    name = with_note(span(location.name, "name"), about)
     return (
-        with_note(with_note(span(location.name, "name"), about), lines),
+        with_note(name, lines),
         with_note(chip(t, state), explanation),
         str(location.tasks),
         contact,
@@ -151,7 +152,7 @@ async def edit_location(ctx: PageContext, name: str = "") -> None:
 
     def draw(fields: Fields, location: Location) -> Callable[[], Json]:
         hint = t("Agents and monitors refer to the location by this name.")
-        typed = {
+        text_inputs = {
             "name": fields.text("name", t("Name"), value=name, hint=hint).set_enabled(not name),
             "city": fields.text("city", t("City"), value=location.city),
             "carrier": fields.text("carrier", t("Carrier"), value=location.carrier),
@@ -161,7 +162,7 @@ async def edit_location(ctx: PageContext, name: str = "") -> None:
         lines = fields.lines("lines", t("Lines"), value=input_text(location.lines), hint=hint)
 
         def read() -> Json:
-            texts = {field: (text_input.value or "").strip() for field, text_input in typed.items()}
+            texts = {field: (text_input.value or "").strip() for field, text_input in text_inputs.items()}
             return {**texts, "lines": read_lines(re.sub("[，、]", "\n", lines.value or ""))}
 
         return read

@@ -44,8 +44,8 @@ class _ZonePage:
         self._stored = StoredDraft(ctx, object_path("zone", fetched.body.name), self._take_saved)
         self._draft, conflicts = ZoneDraft.of(fetched.body, fetched.revision).with_saved_changes(self._stored.read())
         self._access_domains: frozenset[tuple[str, str]] = frozenset()
-        self._marks = DocumentUpdates(ctx, self._possible_access_domains, self._show_access_domains)
-        self._check = RefreshTask(self._read_current, ctx.state.revision)
+        self._access_domain_updates = DocumentUpdates(ctx, self._possible_access_domains, self._show_access_domains)
+        self._zone_refresh = RefreshTask(self._read_current, ctx.state.revision)
         self._may_write = ctx.may_change(Zone.kind)
         self._is_secondary = bool(fetched.body.primaries)
         self._may_edit = self._may_write and not self._is_secondary
@@ -59,7 +59,7 @@ class _ZonePage:
             if self._is_secondary:
                 Text("p", self._t("The records come from the primary servers. Change them on the primary."), "quiet")
             actions = RowActions(self._save_row, self._delete_row, self._undo_row)
-            self._table = RecordTable(self._t, actions, self._marks.request, may_write=self._may_edit)
+            self._table = RecordTable(self._t, actions, self._access_domain_updates.request, may_write=self._may_edit)
         self._dynamic = DynamicRecords(ctx, self._draft.zone)
         self._signing = SigningSection(
             ctx, self._draft.name, lambda on: self._change_field("dnssec", SIGNED if on else ""), on=self._is_signed
@@ -77,7 +77,9 @@ class _ZonePage:
     def _take_saved(self, saved: Json | None) -> None:
         """Called when another tab of this browser changes the draft."""
         self._table.forget()
-        self._replace_draft(ZoneDraft.of(self._draft.zone, self._draft.revision).with_saved_changes(saved)[0])
+        unchanged = ZoneDraft.of(self._draft.zone, self._draft.revision)
+        draft, _ = unchanged.with_saved_changes(saved)
+        self._replace_draft(draft)
 
     def _conflict_text(self, conflicts: Sequence[str]) -> str:
         if not conflicts:
@@ -88,7 +90,7 @@ class _ZonePage:
 
     async def start(self) -> None:
         """Marks the access domains, and follows later changes."""
-        await self._marks.follow(self._ctx)
+        await self._access_domain_updates.follow(self._ctx)
         await self._signing.now()
         self._ctx.on_update(self._update)
 
@@ -104,11 +106,11 @@ class _ZonePage:
     def _update(self, state: ConsoleState) -> None:
         if self._draft.zone.secondaries:
             self._unconfirmed.request()
-        self._check.request_for(state.revision)
+        self._zone_refresh.request_for(state.revision)
         self._signing.request_for(state.revision)
 
     async def _read_current(self) -> None:
-        """Shows changes of others at once if there is no draft, else a notice."""
+        """Shows other users' changes to the zone. If this user has a draft, shows a notice instead."""
         try:
             fetched = await self._ctx.get(Zone, self._draft.name)
         except NotFound:
@@ -116,8 +118,8 @@ class _ZonePage:
             self._show_bar()
             return
         if fetched.revision < self._draft.revision or fetched.body == self._draft.zone:
-            return  # an older version does not contain what was written here
-        if is_only_updated(self._draft.zone, fetched.body):  # by a tool, which does not concern the draft
+            return  # the fetched zone is outdated or unchanged
+        if is_only_updated(self._draft.zone, fetched.body):  # dynamic updates do not conflict with the draft
             self._draft = replace(self._draft, zone=fetched.body, revision=fetched.revision)
             self._dynamic.show(fetched.body)
         elif self._draft.changes or self._table.editing:
@@ -133,7 +135,7 @@ class _ZonePage:
 
     def _show_version(self, fetched: Fetched[Zone], saved_draft: Json | None = None) -> None:
         if bool(fetched.body.primaries) != self._is_secondary:
-            ui.navigate.reload()  # other parts of the page can be edited
+            ui.navigate.reload()  # primary and secondary zones have different controls
             return
         draft, conflicts = ZoneDraft.of(fetched.body, fetched.revision).with_saved_changes(saved_draft)
         self._conflict = self._conflict_text(conflicts)
@@ -242,7 +244,7 @@ class _ZonePage:
         return await self._ctx.call(lambda: self._ctx.client.plan([_zone_of(draft)]))
 
     async def _apply(self, warnings: Sequence[Problem] = ()) -> None:
-        """Shows a preview and applies the draft. `warnings` are those of an imported file."""
+        """Shows a preview and applies the draft. `warnings` come from the import of a zone file."""
         if not await self._table.save():
             return
         draft = self._draft

@@ -43,15 +43,15 @@ SELF_QUERY_INTERVAL = 0.05
 """Seconds between two queries of `query_self`."""
 
 MAX_QUERIED_ZONES = 8
-"""Maximum number of zones that are asked for in turn."""
+"""Maximum number of zones that `query_self` tries in turn."""
 
 UNKNOWN_CLIENT = "192.0.2.1"
 """A documentation address (RFC 5737), which only `default` or a custom line can contain."""
 
 
 async def probe(node: Node, name: str, type_: str = "A", lines: Sequence[str] | None = None) -> tuple[ProbeRow, ...]:
-    """One row for each of `lines`; by default for every line of level 1, custom lines and lines used by the access
-    domain.
+    """One row for each of `lines`. By default these are the lines directly below `default`, the custom lines, the
+    lines that the access domain uses, and `default` itself.
 
     Raises DocumentError for an invalid name or type, NotFound for a line that does not exist or has no known clients,
     NotReady while the DNS port does not answer.
@@ -94,7 +94,7 @@ def client_on(code: str, clients: Mapping[str, tuple[str, ...]]) -> str | None:
 
 
 def any_client_on(code: str, table: LineTable) -> str | None:
-    """Any address on a line that is never a client's best one, or has only IPv6 clients; None if there is none."""
+    """Any address on the line, or None. This finds lines that are no client's best line, or have only IPv6 clients."""
     classes = {number for number, lines in enumerate(table.classes) if code in lines}
     if not classes:
         return None  # saves searching a million ranges
@@ -171,8 +171,8 @@ async def query_self(node: Node) -> str:
     """Asks for the SOA record of a zone; returns what was asked. Raises NotReady if the response is wrong or missing.
 
     The store, other nodes and the age of documents do not matter: if all sites of an anycast network withdrew their
-    routes because of one lost store, nobody would answer. For the same reason it asks only for zones that this node
-    already serves, and for others after a wrong response, because a zone may be deleted meanwhile.
+    routes because of one lost store, nobody would answer. For the same reason only zones that this node already
+    serves are queried. After a wrong response the next zone is tried, because a zone may have just been deleted.
     """
     if not node.dns:
         raise NotReady("this node listens on no DNS port")

@@ -30,12 +30,12 @@ MAX_DIFFERENCES = 1000
 """Differences listed for one object: a zone may have a hundred thousand records."""
 
 MAX_NAMED_SETS = 20
-"""Record sets of one zone that are named; of the others the number is given."""
+"""Changed record sets of one zone that are listed by name. The others are only counted."""
 
 
 def document_changes(before: Config, after: Config) -> tuple[DocumentChange, ...]:
     """What happens to each document between two configs, in order of kind and key; unchanged ones are left out."""
-    return _between(differences(before, after), before.documents, after.documents)
+    return _changes_of_keys(differences(before, after), before.documents, after.documents)
 
 
 def written_changes(written: Write) -> tuple[DocumentChange, ...]:
@@ -49,14 +49,14 @@ def written_changes(written: Write) -> tuple[DocumentChange, ...]:
             before[change.kind, change.key] = document_of(change.kind, change.key, change.before)
         if change.after is not None:
             after[change.kind, change.key] = document_of(change.kind, change.key, change.after)
-    return _between(before.keys() | after.keys(), before, after)
+    return _changes_of_keys(before.keys() | after.keys(), before, after)
 
 
-def _between(
+def _changes_of_keys(
     keys: Iterable[Key], before: Mapping[Key, Document], after: Mapping[Key, Document]
 ) -> tuple[DocumentChange, ...]:
-    declared = in_order((kind, name) for kind, name in keys if kind in SECTION_OF)
-    changes = (_change(key, before.get(key), after.get(key)) for key in declared)
+    user_keys = in_order((kind, name) for kind, name in keys if kind in SECTION_OF)
+    changes = (_change(key, before.get(key), after.get(key)) for key in user_keys)
     return tuple(change for change in changes if change.what is not ChangeKind.UNCHANGED)
 
 
@@ -75,8 +75,8 @@ def _change(key: Key, before: Document | None, after: Document | None) -> Docume
 
 
 def _timing(document: Document | None) -> Reason | None:
-    """What this document contributes to the time that a failover takes, or that it does not answer at all; for a signed
-    zone the next step."""
+    """A note on timing: how a monitor or an access domain affects the failover time, that an access domain is
+    disabled, or the next step for a signed zone."""
     if isinstance(document, Monitor):
         return monitor_failover(document)
     if isinstance(document, Zone):
@@ -88,7 +88,7 @@ def _timing(document: Document | None) -> Reason | None:
 
 @lru_cache
 def _caches_follow(ttl: int) -> Reason:
-    """A change may have the same TTL 100,000 times."""
+    """Cached, because one change may have 100,000 access domains with the same TTL."""
     return Reason("caches_follow", ttl=ttl)
 
 
@@ -103,9 +103,10 @@ def _differences(before: Document, after: Document, fields: Iterable[str]) -> tu
 
 
 def changed_fields(before: Document, after: Document) -> tuple[str, ...]:
-    """The names of the top-level fields that differ; for the records of a zone the sets, as "+ mail.example.com A".
+    """The names of the top-level fields that differ. For a zone, changed record sets are listed too.
 
-    A record set is + new, ~ changed or - deleted. If only the order of the records differs, it is `records`.
+    A record set looks like "+ mail.example.com A", with + for new, ~ for changed and - for deleted. If only the order
+    of the records differs, the field `records` is listed instead.
     """
     if not (isinstance(before, Zone) and isinstance(after, Zone)):
         old = body_of(before)

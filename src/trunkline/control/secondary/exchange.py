@@ -67,7 +67,7 @@ async def serial_at(primary: Primary, zone: str) -> int:
     primary.sign(query)
     async with responses(primary, query) as messages:
         response = dns.message.from_wire(await messages.next(), keyring=query.keyring, request_mac=query.mac)
-        _refuse_rcode(response.rcode())
+        _require_noerror(response.rcode())
         require_signature(primary, response)
         soa = response.get_rrset(dns.message.ANSWER, origin, dns.rdataclass.IN, RdataType.SOA)
         if not (soa and response.flags & dns.flags.AA):
@@ -85,7 +85,7 @@ async def transfer(primary: Primary, zone: Zone, *, whole: bool) -> tuple[Record
         try:
             return await _transfer(primary, zone, whole=False)
         except TransferFailed:
-            pass  # the next request shows whether the server or only this kind of request is the cause
+            pass  # the server may only lack IXFR, so AXFR is tried next
     return await _transfer(primary, zone, whole=True)
 
 
@@ -100,16 +100,16 @@ async def _transfer(primary: Primary, zone: Zone, *, whole: bool) -> tuple[Recor
             is_complete = False
             while not is_complete:
                 wire = await messages.next()
-                response, is_complete = await asyncio.to_thread(_process, inbound, query, wire, context)
+                response, is_complete = await asyncio.to_thread(_process_message, inbound, query, wire, context)
                 context = response.tsig_ctx
             require_signature(primary, response)
     return await asyncio.to_thread(received.record_sets)
 
 
-def _process(
+def _process_message(
     inbound: dns.xfr.Inbound, query: dns.message.Message, wire: bytes, context: object
 ) -> tuple[dns.message.Message, bool]:
-    """Reads a message of the response, and returns whether it was the last one. Each may have thousands of records."""
+    """Applies one message, which may have thousands of records. Returns it parsed, and whether it is the last one."""
     response = dns.message.from_wire(
         wire,
         keyring=query.keyring,
@@ -119,11 +119,11 @@ def _process(
         multi=True,
         one_rr_per_rrset=True,
     )
-    _refuse_rcode(response.rcode())
+    _require_noerror(response.rcode())
     return response, inbound.process_message(response)
 
 
-def _refuse_rcode(rcode: dns.rcode.Rcode) -> None:
+def _require_noerror(rcode: dns.rcode.Rcode) -> None:
     if rcode != dns.rcode.NOERROR:
         raise TransferFailed(Reason("transfer_refused", rcode=dns.rcode.to_text(rcode)))
 

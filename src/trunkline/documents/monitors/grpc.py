@@ -22,6 +22,10 @@ SERVING = 1
 _HEADER_SIZE = 5
 """Bytes before a message: a compression flag, and the length in four bytes."""
 
+_FIELD_1_STRING = b"\x0a"
+_FIELD_1_NUMBER = b"\x08"
+"""The Protocol Buffers tags of field 1, as a string and as a varint."""
+
 _REASON_OF_STATUS = {"5": "grpc_no_service", "12": "grpc_no_health"}
 """The meaning of NOT_FOUND and UNIMPLEMENTED in this protocol."""
 
@@ -49,7 +53,9 @@ class GrpcMonitor(PortMonitor):
     def request(self, token: int) -> HttpRequest:
         """The call. HealthCheckRequest has the service name in field 1."""
         service = self.service.encode()
-        message = b"\x0a" + _varint(len(service)) + service if service else b""
+        message = b""
+        if service:
+            message = _FIELD_1_STRING + _varint(len(service)) + service
         return HttpRequest(
             self.judge,
             CHECK_PATH,
@@ -70,7 +76,7 @@ class GrpcMonitor(PortMonitor):
         """Only SERVING counts as up."""
         if reply.status != 200:
             return CheckResult(False, Reason("grpc_http", status=reply.status))
-        outcome = reply.trailers or reply.headers  # a call that fails immediately has them as headers
+        outcome = reply.trailers or reply.headers  # a call that fails immediately has its status in the headers
         code = outcome.get("grpc-status", "0" if reply.body else "")
         if code != "0":
             return CheckResult(False, _refusal(code))
@@ -101,8 +107,13 @@ def _state(body: bytes) -> int:
     """Field 1 of HealthCheckResponse, which is omitted if it is 0; -1 for any other message."""
     length = int.from_bytes(body[1:_HEADER_SIZE])
     message = body[_HEADER_SIZE : _HEADER_SIZE + length]
-    if len(body) < _HEADER_SIZE or body[0] or len(message) != length:
+    if len(body) < _HEADER_SIZE or len(message) != length:
+        return -1
+    is_compressed = body[0] != 0
+    if is_compressed:
         return -1
     if not message:
         return 0
-    return message[1] if len(message) == 2 and message[0] == 0x08 else -1
+    if len(message) == 2 and message.startswith(_FIELD_1_NUMBER):
+        return message[1]
+    return -1

@@ -32,11 +32,11 @@ class HostRecord(NamedTuple):
 
 
 HostRecords = Mapping[str, Sequence[HostRecord]]
-"""By the normalized name of the host."""
+"""Normalized name of a host → the records that point to it."""
 
 
 def hosts_without_alias(sets: NamedSets) -> HostRecords:
-    """The MX, NS and SRV records. The root as a host means that there is no such service."""
+    """The MX, NS and SRV records by host. Records with the host "." are skipped: they say that there is no service."""
     hosts: dict[dns.name.Name, list[HostRecord]] = {}
     for owner, type_, field, rdata in _records(sets, NO_ALIAS_TYPES):
         host = rdata.exchange if type_ == RdataType.MX else rdata.target
@@ -45,7 +45,7 @@ def hosts_without_alias(sets: NamedSets) -> HostRecords:
 
 
 def hosts_with_hints(sets: NamedSets) -> HostRecords:
-    """The SVCB and HTTPS records with address hints (RFC 9460 section 7.3), after the CNAME records of this zone."""
+    """The SVCB and HTTPS records with address hints (RFC 9460 section 7.3), by their `service_host`."""
     hosts: dict[str, list[HostRecord]] = {}
     for owner, type_, field, rdata in _records(sets, SERVICE_TYPES):
         hints = tuple(key.name.lower() for key in (ParamKey.IPV4HINT, ParamKey.IPV6HINT) if key in rdata.params)
@@ -56,8 +56,8 @@ def hosts_with_hints(sets: NamedSets) -> HostRecords:
 
 
 def service_host(owner: dns.name.Name, rdata: Rdata, sets: NamedSets) -> dns.name.Name:
-    """The name whose addresses clients connect to, after the CNAME records of this zone. The root stands for the owner
-    (RFC 9460 section 2.5.2)."""
+    """The name whose addresses clients connect to. CNAME records of this zone are followed. The target "." stands for
+    the owner (RFC 9460 section 2.5.2)."""
     target: dns.name.Name = rdata.target  # type: ignore[attr-defined]
     host = owner if target == dns.name.root else target
     for _ in range(MAX_CHAIN):
