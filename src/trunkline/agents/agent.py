@@ -26,7 +26,7 @@ from trunkline.probes.agent_protocol import MAX_REPORTS, CheckReport, decode_ass
 from trunkline.probes.assignment import Assignment
 from trunkline.probes.local_cause import raise_descriptor_limit
 from trunkline.probes.prober import NetworkProber, Prober
-from trunkline.probes.scheduler import AT_ONCE, CheckScheduler
+from trunkline.probes.scheduler import MAX_CONCURRENT_CHECKS, CheckScheduler
 from trunkline.results.checks import TaskState
 from trunkline.runtime.destinations import Destinations
 from trunkline.runtime.logs import log, set_up_logs
@@ -89,7 +89,9 @@ async def _run(location: str, urls: Sequence[str], token: str | None, prober: Pr
 class Agent:
     """The loops of one location. One node assigns the checks; if it cannot be reached, the next node does."""
 
-    def __init__(self, location: str, nodes: Sequence[NodeLink], prober: Prober, checks_at_once: int = AT_ONCE) -> None:
+    def __init__(
+        self, location: str, nodes: Sequence[NodeLink], prober: Prober, checks_at_once: int = MAX_CONCURRENT_CHECKS
+    ) -> None:
         self._location = location
         self._nodes = deque(nodes)
         self._scheduler = CheckScheduler(prober, location, self._put, at_once=checks_at_once)

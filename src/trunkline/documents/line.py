@@ -1,4 +1,4 @@
-"""Custom lines: clients in given networks or autonomous systems. They take precedence over system lines."""
+"""Custom lines: clients in given networks or autonomous systems. They take precedence over built-in lines."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 """Lines: classes of clients by carrier, region, cloud vendor or search engine, and the table that finds them.
 
-catalogue        all system lines: codes, names, parents, categories
+catalogue        all built-in lines: codes, names, parents, categories
 layer            one data source: its facts about all networks
 compose          combines layers to a line table, and converts facts to lines
 custom_lines     adds lines of operators to a table, by network or AS number

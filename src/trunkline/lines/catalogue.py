@@ -1,4 +1,4 @@
-"""All system lines, with their names, parents and categories.
+"""All built-in lines, with their names, parents and categories.
 
     default
     ├── telecom ─── cn_telecom_huanan ── cn_telecom_guangdong    three carriers have areas and provinces
@@ -69,7 +69,7 @@ ALIASES = MappingProxyType({"cn_region_shannxi": "cn_region_shaanxi"})
 
 @cache
 def catalogue() -> Mapping[str, Line]:
-    """Every system line by its code, wider lines before narrower ones; without aliases."""
+    """Every built-in line by its code, wider lines before narrower ones; without aliases."""
     lines: dict[str, Line] = {}
     for row in read_rows("lines.csv"):
         category = Category[row["category"].upper()]
@@ -84,7 +84,7 @@ def catalogue() -> Mapping[str, Line]:
 
 
 def find_line(code: str) -> Line | None:
-    """The system line with this code or alias; None for any other code, such as that of a custom line."""
+    """The built-in line with this code or alias; None for any other code, such as that of a custom line."""
     return catalogue().get(canonical(code))
 
 
@@ -95,7 +95,7 @@ def canonical(code: str) -> str:
 
 @cache
 def published_codes() -> frozenset[str]:
-    """Every valid code of a system line, including aliases."""
+    """Every valid code of a built-in line, including aliases."""
     return frozenset(catalogue()) | frozenset(ALIASES)
 
 

@@ -206,7 +206,7 @@ def _overlay(above: Ranges, below: FactRanges, combined: Callable[[int, int], in
 
 
 def _without_asns(layer: Layer, half: int) -> Ranges:
-    """Joins networks that differ only in their AS number, because system lines do not depend on it."""
+    """Joins networks that differ only in their AS number, because built-in lines do not depend on it."""
     distinct: dict[Facts, int] = {}
     indexes = [distinct.setdefault(replace(facts, asn=""), index) for index, facts in enumerate(layer.facts)]
     ranges = layer.halves[half]

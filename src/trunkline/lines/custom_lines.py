@@ -18,7 +18,7 @@ AddressRange = tuple[int, int, int]
 
 
 def apply_custom_lines(table: LineTable, lines: Iterable[CustomLine]) -> LineTable:
-    """The table with operators' custom lines, which take precedence over system lines.
+    """The table with operators' custom lines, which take precedence over built-in lines.
 
     A custom line by network takes precedence over one by AS number, whatever the prefix length. Raises DocumentError
     like `LineTable.with_custom_lines`.

@@ -41,7 +41,7 @@ class Facts:
 NO_FACTS = Facts()
 
 LINE_FIELDS = tuple(field.name for field in fields(Facts) if field.name not in ("evidence", "asn"))
-"""The fields that determine system lines. Each is combined separately."""
+"""The fields that determine built-in lines. Each is combined separately."""
 
 
 Row = tuple[int, int, int, Facts]

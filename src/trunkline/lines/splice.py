@@ -1,6 +1,6 @@
 """Splices the networks of custom lines into the ranges of a line table.
 
-Custom lines take precedence over system lines: the longest prefix first, then by code.
+Custom lines take precedence over built-in lines: the longest prefix first, then by code.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ class ClassNumbers:
 def line_ranges(networks_by_line: Mapping[str, Sequence[str]]) -> list[LineRange]:
     """The address ranges of custom lines (code → CIDR prefixes of either family).
 
-    Raises DocumentError for an invalid prefix, and for the code of a system line.
+    Raises DocumentError for an invalid prefix, and for the code of a built-in line.
     """
     ranges: list[LineRange] = []
     problems: list[Problem] = []

@@ -62,7 +62,7 @@ class LineTable:
         """The table with custom lines (code → CIDR prefixes of either family), which take precedence.
 
         If several match, the longest prefix comes first, then the order of codes decides. Raises DocumentError for an
-        invalid prefix, and for the code of a system line.
+        invalid prefix, and for the code of a built-in line.
         """
         return self.with_line_ranges(line_ranges(networks_by_line))
 

@@ -1,4 +1,4 @@
-"""Warns of system lines for which the line table has few or no addresses."""
+"""Warns of built-in lines for which the line table has few or no addresses."""
 
 from __future__ import annotations
 

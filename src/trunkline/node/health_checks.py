@@ -14,7 +14,7 @@ from trunkline.health.health_state import ExpectedTask, HealthState
 from trunkline.health.observation import Report, Task
 from trunkline.probes.assignment import Assignment, assignments_of, changed_checks, expected_of
 from trunkline.probes.prober import Prober
-from trunkline.probes.scheduler import AT_ONCE, CheckScheduler, Tallies
+from trunkline.probes.scheduler import MAX_CONCURRENT_CHECKS, CheckScheduler, Tallies
 from trunkline.results.checks import TaskState
 from trunkline.runtime.threads import off_loop
 
@@ -42,7 +42,9 @@ class HealthChecks:
     `reported` is called after each report. `listeners` receive all reports.
     """
 
-    def __init__(self, prober: Prober, location: str, reported: Callable[[], None], at_once: int = AT_ONCE) -> None:
+    def __init__(
+        self, prober: Prober, location: str, reported: Callable[[], None], at_once: int = MAX_CONCURRENT_CHECKS
+    ) -> None:
         self.health = HealthState()
         self.changed: set[str] = set()
         self.scheduler = CheckScheduler(prober, location, self._take_own, at_once=at_once)

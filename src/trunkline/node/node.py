@@ -66,7 +66,7 @@ from trunkline.node.state_file import HealthChange
 from trunkline.node.store_session import SYSTEM_USER, StoreSession, config_reusing
 from trunkline.node.write_lock import WriteLock
 from trunkline.probes.prober import Prober
-from trunkline.probes.scheduler import AT_ONCE
+from trunkline.probes.scheduler import MAX_CONCURRENT_CHECKS
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.answers import Incident
 from trunkline.results.checks import TaskState
@@ -95,7 +95,7 @@ class Node:
         prober: Prober,
         saved: Path,
         place: str = "here",
-        checks_at_once: int = AT_ONCE,
+        checks_at_once: int = MAX_CONCURRENT_CHECKS,
         identity: ServerIdentity = NO_IDENTITY,
         *,
         takes_over: bool = False,

@@ -23,7 +23,7 @@ from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.checks import TaskState
 from trunkline.runtime.logs import log
 
-AT_ONCE = 512
+MAX_CONCURRENT_CHECKS = 512
 """Maximum number of simultaneous checks. Each needs a socket, and a process has 1,024 file descriptors by default."""
 
 OVERLOAD_DELAY = 1.0
@@ -76,7 +76,7 @@ class CheckScheduler:
         location: str,
         report: Callable[[Report], Awaitable[None]],
         *,
-        at_once: int = AT_ONCE,
+        at_once: int = MAX_CONCURRENT_CHECKS,
         chance: Callable[[], float] = random.random,
         late: Callable[[Task, float], object] = lambda task, seconds: None,
     ) -> None:
