@@ -73,5 +73,5 @@ def test_weights_that_are_all_zero_are_refused(engine: Engine) -> None:
 
 
 def test_each_address_needs_a_weight(engine: Engine) -> None:
-    with pytest.raises(SnapshotUnreadable, match="2 to draw from by weight, but 1 weights"):
+    with pytest.raises(SnapshotUnreadable, match="a weighted list has 2 members, but 1 weights"):
         publish(engine, answer(group(A, B, draw=Draw.WEIGHT, weights=(1,))))

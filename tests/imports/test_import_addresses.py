@@ -25,19 +25,19 @@ NO_NETWORKS = {
     "1.0.0.0/-1": "not a number from 0 to 32",
     "1.0.0.0/２４": "not a number from 0 to 32",
     "::/129": "not a number from 0 to 128",
-    "1.0.0": "not an address",
-    "1.0.0.256": "not an address",
-    "01.0.0.0": "not an address",
-    "fe80::1%lo": "not an address",
-    "1.0.0.0\0": "not an address",
-    "": "not an address",
-    "example.com": "not an address",
+    "1.0.0": "not an IP address",
+    "1.0.0.256": "not an IP address",
+    "01.0.0.0": "not an IP address",
+    "fe80::1%lo": "not an IP address",
+    "1.0.0.0\0": "not an IP address",
+    "": "not an IP address",
+    "example.com": "not an IP address",
 }
 
 NO_RANGES = {
     ("1.0.0.1", "1.0.0.0"): "last address is before its first",
     ("1.0.0.0", "::"): "mixes IPv4 and IPv6",
-    ("1.0.0.0", "1.0.0"): "not an address",
+    ("1.0.0.0", "1.0.0"): "not an IP address",
 }
 
 NUMBERS = {

@@ -34,8 +34,8 @@ NO_NETWORKS = {
     "os_euro": "such as os_euro_",
     "cn_telecom_huanan": "such as cn_telecom_guangdong",
     "cn_region_xinan": "such as cn_region_",
-    "telecon": "telecon is not a system line .*; did you mean telecom?",
-    "": "is not a system line",
+    "telecon": "telecon is not a built-in line .*; did you mean telecom?",
+    "": "is not a built-in line",
 }
 
 REGIONS = {

@@ -122,7 +122,7 @@ class _Rows:
         if len(words) > 1 and not is_network(words[-1]):
             code = words.pop()
         if not all(map(is_network, words[1:])):
-            raise ValueError("this has more than a network and a line code")
+            raise ValueError("expected only a network and a line code")
         if code.isdecimal() and _is_prefix(words, code):
             words = [f"{words[0]}/{code}"]
             code = ""
@@ -197,7 +197,9 @@ def facts_of_line(code: str) -> Facts:
         code = printable(code)
         close = get_close_matches(code.lower(), _facts_by_line(), n=1)
         guess = f"; did you mean {close[0]}?" if close else ""
-        raise ValueError(f"{code} is not a system line (networks of a custom line belong in its configuration){guess}")
+        raise ValueError(
+            f"{code} is not a built-in line (networks of a custom line belong in its configuration){guess}"
+        )
     if code == DEFAULT:
         raise ValueError("default matches all clients: use another line")
     example = next(child.code for child in catalogue().values() if child.parent == line.code)

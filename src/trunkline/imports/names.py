@@ -53,7 +53,7 @@ def _parse_asn(asn: str) -> str:
         return ""
     is_digits = number.isascii() and number.isdecimal() and len(number) <= 10
     if not is_digits or int(number) >= 1 << 32:
-        raise ValueError("this is not an AS number")
+        raise ValueError("not an AS number")
     return number
 
 

@@ -171,7 +171,7 @@ def parse_address(text: str) -> tuple[int, int]:
             return 128, int.from_bytes(inet_pton(AF_INET6, text), "big")
         return 32, int.from_bytes(inet_pton(AF_INET, text), "big")
     except (OSError, ValueError) as error:
-        raise ValueError("this is not an address") from error
+        raise ValueError("not an IP address") from error
 
 
 class HostBits(ValueError):
@@ -217,21 +217,21 @@ def parse_range(first_text: str, last_text: str) -> tuple[int, int, int]:
     bits, first = parse_address(first_text)
     last_bits, last = parse_address(last_text)
     if bits != last_bits:
-        raise ValueError("it mixes IPv4 and IPv6")
+        raise ValueError("the range mixes IPv4 and IPv6")
     return normalize_range(bits, first, last)
 
 
 def parse_numbers(first_text: str, last_text: str) -> tuple[int, int, int]:
     """(bits, first, last) of addresses written as integers; numbers below 2**32 are IPv4."""
     if not (_is_digits(first_text) and _is_digits(last_text)):
-        raise ValueError("these are not addresses")
+        raise ValueError("not a pair of IP addresses")
     if max(len(first_text), len(last_text)) > 39:
-        raise ValueError("this is not an address: the number is too large")
+        raise ValueError("not an IP address: the number is too large")
     first = int(first_text)
     last = int(last_text)
     bits = 32 if max(first, last) <= _V4_LAST else 128
     if max(first, last) >> bits:
-        raise ValueError("this is not an address: the number is too large")
+        raise ValueError("not an IP address: the number is too large")
     return normalize_range(bits, first, last)
 
 

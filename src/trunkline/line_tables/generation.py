@@ -183,7 +183,7 @@ def unpack_table(archive: bytes, folder: Path) -> None:
                 is_expected = member.isreg() and _FILE_NAMES.fullmatch(member.name)
                 content = tar.extractfile(member) if is_expected else None
                 if content is None:
-                    raise LineTableUnreadable(f"{member.name!r} is no part of a line table")
+                    raise LineTableUnreadable(f"{member.name!r} is not part of a line table")
                 (folder / member.name).write_bytes(content.read())
     except tarfile.TarError as error:
         raise LineTableUnreadable(f"the line table of another node cannot be read: {error}") from None

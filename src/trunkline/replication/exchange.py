@@ -92,7 +92,7 @@ class Exchange:
             return str(error)
         is_equal = self._members.role is NodeRole.EQUAL
         remedy = " yet; if that lasts, start both with the same --store" if is_equal else ""
-        return f"it does not know the token of this node{remedy}"
+        return f"this node's token was rejected{remedy}"
 
     async def _send_status(self, restarted: bool) -> None:
         changes = self._node.changes

@@ -172,7 +172,7 @@ class ReplicaSet:
             if reason_of(error).code == OWN_URL:
                 return
             is_unknown = isinstance(error, Unauthorized)
-            failure = "it does not know the token of this node" if is_unknown else str(error)
+            failure = "this node's token was rejected" if is_unknown else str(error)
             if self._logged_failures.get(url) != failure:
                 log.warning(f"{other.name} does not name the primary: {failure}")
             self._logged_failures[url] = failure

@@ -228,7 +228,7 @@ def _list(draw: Draw, length: int, weights: tuple[int, ...]) -> bytes:
     if draw is not Draw.WEIGHT:
         return head
     if len(weights) != length:
-        raise SnapshotUnreadable(f"{length} to draw from by weight, but {len(weights)} weights")
+        raise SnapshotUnreadable(f"a weighted list has {length} members, but {len(weights)} weights")
     return head + struct.pack(f"<{length}I", *weights)
 
 
