@@ -229,6 +229,7 @@ impl<'s> FastPath<'s> {
 
 /// The question, which begins with the name, and whether the query has an OPT record with the flag DO.
 fn question_and_dnssec_ok(buffer: &[u8], question_end: usize) -> (&[u8], bool) {
+    // The last byte of the header is the low byte of the number of additional records.
     let has_opt = buffer.get(QUESTION_AT - 1) == Some(&1);
     let flags = buffer.get(question_end + OPT_FLAGS_AT);
     let question = buffer.get(QUESTION_AT..question_end).unwrap_or_default();

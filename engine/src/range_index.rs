@@ -25,8 +25,8 @@ pub trait Address: Copy + Ord + Debug {
     fn candidates(self, index: &Self::Index) -> Candidates;
 }
 
-/// The part of the sorted addresses that still has to be searched: all addresses before it are at or below the one that
-/// is looked up, all after it are above.
+/// The part of the sorted addresses that still has to be searched. Addresses before this part are at or below the
+/// wanted address, and addresses after it are above.
 #[derive(Debug, Default, Clone, Copy)]
 pub struct Candidates {
     /// The first index.
@@ -128,6 +128,7 @@ impl Address for u128 {
     fn candidates(self, index: &V6Index) -> Candidates {
         let upper = (self >> 64) as u64;
         let last = index.upper.last_up_to(upper);
+        // Several entries may have this upper half. The search then begins at the last entry with a lower one.
         let first = if index.upper.at(last) == upper {
             upper
                 .checked_sub(1)

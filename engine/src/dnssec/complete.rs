@@ -240,7 +240,7 @@ fn write(
         } else {
             response.add(set.section, owner, records)
         };
-        // With an owner name of another length, the names in the records are not where they are expected.
+        // Compression pointers may refer into this record set only if its length, and so its layout, is unchanged.
         let end = response.bytes().len();
         if let Some(start) = start.filter(|start| end - start == set.range.len()) {
             moved.push((set.range.clone(), start));

@@ -16,7 +16,7 @@ use crate::serve::ServeContext;
 use crate::wire::QUESTION_AT;
 use crate::worker::Worker;
 
-/// In bytes. Real queries are shorter, and a partial message has to be kept until it is complete.
+/// The maximum length of a query in bytes. It limits the memory for partial messages; real queries are shorter.
 pub const MAX_QUERY_LENGTH: usize = 4096;
 
 /// A connection with its unprocessed input and unsent output.

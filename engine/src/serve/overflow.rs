@@ -10,12 +10,12 @@ use std::time::{Duration, Instant};
 use crate::counters::{Counts, Overload};
 use crate::serve::syscalls::dropped_datagrams;
 
-/// A smaller batch has emptied the socket, so the kernel is not asked. With Linux's default size, a full socket holds
-/// about a hundred queries or more.
+/// A batch with fewer datagrams has emptied the socket, so there is no need to ask the kernel for losses. With Linux's
+/// default size, a full socket holds about a hundred queries or more.
 const LARGE_BATCH_SIZE: usize = 64;
 /// The kernel also counts datagrams with a wrong checksum. Fewer new losses than this are no sign of overload.
 const MIN_LOST_DATAGRAMS: u32 = 8;
-/// For how long after a loss a large batch means overload. The socket then overflows once more if the flood continues.
+/// How long after a loss large batches count as overload. If the flood lasts longer, the socket overflows again.
 const OVERLOAD_DURATION: Duration = Duration::from_secs(1);
 
 /// The losses at one socket.

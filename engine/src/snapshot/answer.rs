@@ -165,7 +165,7 @@ impl Answer {
         !self.is_empty() && self.groups.iter().all(|group| group.cname)
     }
 
-    /// The only group, if every query gets all of its records, and whether they rotate.
+    /// The group and whether its records rotate, if there is only one group and every query gets all of its records.
     pub fn simple(&self) -> Option<(&Group, bool)> {
         let [group] = &*self.groups else { return None };
         match group.draw {
@@ -175,7 +175,7 @@ impl Answer {
         }
     }
 
-    /// Selects records for a query, by the number of earlier queries. Returns nothing if the answer is empty.
+    /// Selects records for a query. `rotation` is the number of earlier queries. Returns nothing if the answer is empty.
     pub fn select(&self, rotation: u32, rng: &mut Rng) -> Option<Selection<'_>> {
         let span = self.draw.select(self.groups.len(), rotation, rng);
         // If groups rotate, their records rotate once per round. So each record comes first equally often.

@@ -13,7 +13,7 @@ IPNetwork = IPv4Network | IPv6Network
 
 _MAPPED = IPv6Network("::ffff:0:0/96")
 _LEADING_ZERO = re.compile(r"(?<![0-9])0+(?=[0-9])")
-_AROUND = re.compile(r"([a-z]+://)?(\[(?P<v6>[0-9a-f:.]+)\]|(?P<v4>[0-9.]+))(:[0-9]*)?(/.*)?")
+_ADDRESS_IN_URL = re.compile(r"([a-z]+://)?(\[(?P<v6>[0-9a-f:.]+)\]|(?P<v4>[0-9.]+))(:[0-9]*)?(/.*)?")
 
 
 def read_address(text: str) -> IPAddress:
@@ -29,7 +29,7 @@ def read_address(text: str) -> IPAddress:
 
 def is_address(text: str) -> bool:
     """Whether the text is an IP address as it stands, and not a name."""
-    if ":" not in text and not text[-1:].isdigit():  # most names: no exception, which would be slow
+    if ":" not in text and not text[-1:].isdigit():  # rejects most names without raising a slow exception
         return False
     try:
         return bool(ip_address(text))
@@ -65,7 +65,7 @@ def without_brackets(text: str) -> str:
 
 def embedded_address(text: str) -> IPAddress | None:
     """The address in a text with a scheme, port, path or leading zeros; None if there is none."""
-    match = _AROUND.fullmatch(text.strip().lower())
+    match = _ADDRESS_IN_URL.fullmatch(text.strip().lower())
     if match is None:
         return None
     host = match["v6"] or match["v4"]
@@ -80,8 +80,8 @@ def _not_an_address(text: str, bare: str) -> Reason:
     """What is wrong with the text, and what to write instead."""
     with suppress(ValueError):
         network = ip_network(bare, strict=False)
-        first = network[min(1, network.num_addresses - 1)]
-        return Reason("network_not_address", given=repr(text), address=str(first))
+        first_host = network[1] if network.num_addresses > 1 else network[0]
+        return Reason("network_not_address", given=repr(text), address=str(first_host))
     if address := embedded_address(bare):
         return Reason("address_misspelt", given=repr(text), address=str(address))
     return Reason("not_an_address", given=repr(text))

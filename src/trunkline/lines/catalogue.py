@@ -8,7 +8,7 @@
     ├── search ──── google
     └── aliyun ──── aliyun_r_cn-beijing
 
-`data/lines.csv` lists lines without a pattern. The others are derived from the lists of provinces and countries.
+`data/lines.csv` lists the lines whose codes follow no pattern. The others are derived from provinces and countries.
 """
 
 from __future__ import annotations
@@ -62,7 +62,9 @@ AREAS = MappingProxyType(
 """Areas of mainland China: code → English and Chinese name."""
 
 WITH_AREAS = ("telecom", "unicom", "mobile", "region")
+"""The middle parts of codes such as cn_telecom_huanan, for lines that are divided into areas and then provinces."""
 WITH_PROVINCES = ("edu", "drpeng", "btvn")
+"""The carriers whose lines are divided directly into provinces."""
 ALIASES = MappingProxyType({"cn_region_shannxi": "cn_region_shaanxi"})
 """Misspelled codes that were published, and are still accepted."""
 

@@ -113,7 +113,7 @@ class LineTable:
 
     @cached_property
     def unmatched(self) -> Unmatched:
-        """System lines with few addresses or none."""
+        """Built-in lines with few addresses or none."""
         return unmatched_lines(self.matched)
 
 

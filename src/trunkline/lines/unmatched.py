@@ -27,7 +27,7 @@ MAX_NAMED_LINES = 5
 
 
 def unmatched_lines(matched: Mapping[str, int]) -> Unmatched:
-    """System lines without addresses, and provinces of large carriers with few addresses; see LineTable.matched."""
+    """Built-in lines without addresses, and provinces of large carriers with few addresses; see LineTable.matched."""
     counts = {code: matched.get(code) for code in catalogue()}
     return {code: count for code, count in counts.items() if count is None or _is_sparse(code, count)}
 

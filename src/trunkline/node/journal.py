@@ -1,9 +1,8 @@
 """Files in the state folder: written whole, and then appended to, so that a change does not write everything again.
 
 A journal has a line of JSON for each row, `[kind, key, revision, body]`, in groups. A row replaces an earlier one with
-the same kind and key; the body of a deleted one is null. Each group ends with a line of its own, which says something
-about the rows so far, such as the revision of the documents. After a crash the last group may have no such line, and is
-ignored.
+the same kind and key; the body of a deleted row is null. Each group is closed by an end marker: a line with a value
+such as the revision of the documents. After a crash the last group may have no end marker, and is then ignored.
 
 This module has few imports, because a starting node reads a journal before it has loaded everything else.
 """
@@ -23,14 +22,14 @@ from trunkline.store.json_object import JsonObject
 PRIVATE_MODE = 0o600
 """File mode: only the owner may read and write. Snapshots and documents contain keys and passwords."""
 
-LINES_AT_ONCE = 1000
+LINES_PER_WRITE = 1000
 """Lines that are written together. Encoding all lines at once may take much memory."""
 
 SPARE_BYTES = 1 << 20
 """A journal is too large if it has more than twice the size of its rows, plus this many bytes."""
 
 _TAIL_BYTES = 32
-"""So much of the end of a journal contains the line that ends its last group."""
+"""The end marker of the last group is within this many bytes of the end of the file."""
 
 Row = tuple[str, str, int, Mapping[str, Any] | None]
 
@@ -78,8 +77,7 @@ class Journal:
                 append(self.path, group, sync=sync)
 
     def read(self) -> tuple[dict[tuple[str, str], Row], Any]:
-        """The rows by kind and key, and the last line of a group. What follows a damaged line is ignored, and the last
-        line is None then."""
+        """The rows by kind and key, and the last end marker. Reading stops at a damaged line, with the marker None."""
         rows: dict[tuple[str, str], Row] = {}
         group: list[Row] = []
         end = None
@@ -98,7 +96,7 @@ class Journal:
         return rows, end
 
     def last(self) -> Any:
-        """The last line; None if the file is missing or ends with an incomplete group."""
+        """The last end marker; None if the file is missing or ends with an incomplete group."""
         try:
             with self.path.open("rb") as file:
                 size = file.seek(0, os.SEEK_END)
@@ -116,13 +114,16 @@ class Journal:
 _ENCODER = json.JSONEncoder(ensure_ascii=False, separators=(",", ":"))
 
 
-def _lines(rows: Iterable[Row], end: object) -> Iterator[bytes]:
+def _line(row: Row) -> str:
+    kind, key, revision, body = row
     encode = _ENCODER.encode
-    lines = (
-        f"[{encode(kind)},{encode(key)},{revision},{body.text if isinstance(body, JsonObject) else encode(body)}]\n"
-        for kind, key, revision, body in rows
-    )
-    while part := "".join(islice(lines, LINES_AT_ONCE)):
+    body_text = body.text if isinstance(body, JsonObject) else encode(body)
+    return f"[{encode(kind)},{encode(key)},{revision},{body_text}]\n"
+
+
+def _lines(rows: Iterable[Row], end: object) -> Iterator[bytes]:
+    lines = map(_line, rows)
+    while part := "".join(islice(lines, LINES_PER_WRITE)):
         yield part.encode()
     yield f"{json.dumps(end)}\n".encode()
 

@@ -22,12 +22,12 @@ EXPIRY_WARNING_DAYS = 7.0
 """Days before its expiry at which a certificate should have been renewed."""
 
 EXPIRY_WARNING_SHARE = 0.1
-"""The share of a certificate's lifetime that replaces EXPIRY_WARNING_DAYS if it is shorter."""
+"""For short-lived certificates, the warning period is at most this share of their lifetime."""
 
 
 class _ReplaceableContext(ssl.SSLContext):
-    """The context that a listening server keeps. Each new connection uses `newest` instead, because an authority cannot
-    be removed from a context, and sessions of a former authority must not be resumed."""
+    """The context that a listening server keeps. Each new connection uses `newest` instead, because a CA cannot be
+    removed from a context, and sessions that a former CA authenticated must not be resumed."""
 
     newest: ssl.SSLContext
 

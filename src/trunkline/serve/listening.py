@@ -1,5 +1,5 @@
-"""Opens the ports of a node, or takes over the sockets of the process that it replaces. Every start reads this first,
-so it imports little."""
+"""Opens the ports of a node, or takes over the sockets of the process that it replaces. This module is loaded first at
+every start, so it has few imports."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from trunkline.serve.options import AUTO, read_dns
 from trunkline.serve.privileges import Identity
 
 BACKLOG = 64
-"""HTTP connections that are accepted in one pass of the event loop, before those above the limit are closed."""
+"""Maximum number of HTTP connections accepted in one pass of the event loop. Excess connections are closed after it."""
 
 UNIX_SOCKET_MODE = 0o660
 """Only the owner and the group of the file can connect."""
@@ -74,7 +74,7 @@ def bind_http(address: tuple[str, int], option: str = "--http") -> Iterator[sock
     """A socket that listens on the address until the block ends. Raises AddressInUse, which names the start option."""
     host, _ = address
     family = socket.AF_INET6 if ":" in host else socket.AF_INET
-    # asyncio turns off Nagle's algorithm only where the protocol is named; with it every response waits 40 ms.
+    # asyncio disables Nagle's algorithm only if IPPROTO_TCP is given. Otherwise every response waits 40 ms.
     with socket.socket(family, socket.SOCK_STREAM, socket.IPPROTO_TCP) as http:
         http.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         try:
@@ -118,7 +118,7 @@ def remove_unused_socket(path: Path) -> None:
 
 @dataclass(frozen=True, slots=True)
 class InheritedSockets:
-    """The file descriptors that a new process inherits. Older versions do not pass on those that have defaults.
+    """The file descriptors that a new process inherits. Older versions do not pass on the fields that have defaults.
 
     `dns` is in the order of the command line. `channel` leads to the old process, and `url_lock` is the lock of the
     node's URL file.

@@ -1,6 +1,6 @@
 """Finds answers that lead nowhere: CNAME records to names of hosted zones that have no address.
 
-Such an address stays in answers unless a monitor finds it down, so only the status that operators see is corrected.
+Such an address stays in answers unless a monitor finds it down. Only the status that operators see is corrected.
 """
 
 from __future__ import annotations
@@ -39,7 +39,7 @@ DeadEndFinder = Callable[[str, str], Reason | None]
 
 
 def find_dead_ends(compiled: Compiled, availability: Availability) -> DeadEnds:
-    """What is available by its checks, but gives all or some of its clients no address."""
+    """The objects that are up according to health checks, but give all or some of their clients no address."""
     config = compiled.config
     dead_ends = DeadEnds()
     finder = _finder(compiled)
@@ -161,11 +161,13 @@ def _step(compiled: Compiled, type_: str, name: str) -> Step:
         following = aliases
     else:
         return Reason("cname_to_name_without_address", name=name, types=types, zone=zone.name)
-    return following if following and all(endpoint_type(endpoint) == "domain" for endpoint in following) else None
+    if following and all(endpoint_type(endpoint) == "domain" for endpoint in following):
+        return following
+    return None
 
 
 def _aliases_of_addresses(owner: str, compiled: Compiled) -> set[str]:
-    """The domain names that some clients get in place of addresses, and so for the other type of address too."""
+    """The CNAME targets in steered A and AAAA answers. A CNAME of either type applies to the other type too."""
     choices = (choice for type_ in ("A", "AAAA") for choice in compiled.choices.get(f"{owner}/{type_}", {}).values())
     return {endpoint for choice in choices if choice.is_alias for endpoint in choice.endpoints}
 

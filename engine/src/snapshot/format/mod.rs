@@ -15,8 +15,8 @@
 //!           9 change plan   name type:u16 plan:u32         the answers stay the same
 //!          10 private       class:u16                      client subnets in this class are ignored
 //!          11 sign zone     name n:u8 (tag:u16 private:32 bytes public:64 bytes)*n     a zone of this message
-//!          12 requests      kinds:u8                       that Python answers; see RequestKinds
-//!          13 change zone   name n:u32 (name n:u16 (type:u16 ttl:u32 rdatas)*)*         names without records go
+//!          12 requests      kinds:u8                       the RequestKinds that Python answers
+//!          13 change zone   name n:u32 (name n:u16 (type:u16 ttl:u32 rdatas)*)*     names without records are removed
 //!          14 grouped plan  as 5, and group:u16*n          a scope ends where the group changes
 //! list      draw:u8 n:u16 weight:u32*n (if selected by weight)             draw: 0 all, 1 rotate, 2 by weight;
 //!                                                                          3 SERVFAIL, for an answer with n = 0

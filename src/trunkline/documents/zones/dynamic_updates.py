@@ -16,11 +16,11 @@ from trunkline.documents.zones.primaries import TsigKey
 from trunkline.documents.zones.records import DNSSEC_TYPES, name_problem
 from trunkline.reasons.reason import Reason
 
-NEVER = frozenset({RdataType.SOA, *DNSSEC_TYPES})
+NEVER_UPDATED = frozenset({RdataType.SOA, *DNSSEC_TYPES})
 """Types that the node itself creates."""
 
 ONLY_IF_LISTED = frozenset({RdataType.NS, RdataType.DS, RdataType.DNAME})
-"""Types that take all names below away from this zone."""
+"""Types that redirect all names below their owner. A permission allows them only if it lists them."""
 
 ANY_NAME = "*"
 """The last label of an entry in `names` that applies to all parts of the zone."""
@@ -31,7 +31,7 @@ def _normalize_type(text: str) -> str:
         type_ = dns.rdatatype.from_text(text)
     except (dns.rdatatype.UnknownRdatatype, ValueError):
         raise ValueError(Reason("unknown_record_type", given=repr(text), remedy=Reason("as_in_zone_file"))) from None
-    if type_ in NEVER or type_ == RdataType.NONE or dns.rdatatype.is_metatype(type_):
+    if type_ in NEVER_UPDATED or type_ == RdataType.NONE or dns.rdatatype.is_metatype(type_):
         raise ValueError(Reason("type_not_updated", type=dns.rdatatype.to_text(type_)))
     return dns.rdatatype.to_text(type_)
 
@@ -51,7 +51,7 @@ class UpdatePermission(Part):
 
     @field_validator("names", "types", mode="before")
     @classmethod
-    def _from_one(cls, value: Any) -> Any:
+    def _accept_single_text(cls, value: Any) -> Any:
         return (value,) if isinstance(value, str) else value
 
     def covers(self, name: dns.name.Name, origin: dns.name.Name) -> bool:
@@ -62,7 +62,7 @@ class UpdatePermission(Part):
         """Whether the holder may change records of this type."""
         if self.types:
             return dns.rdatatype.to_text(type_) in self.types
-        return type_ not in NEVER | ONLY_IF_LISTED
+        return type_ not in NEVER_UPDATED | ONLY_IF_LISTED
 
 
 def permission_problems(permissions: Sequence[UpdatePermission], tsig: TsigKey | None, zone: str) -> FieldProblems:
@@ -92,7 +92,7 @@ def may_change(
 
 
 def parts_of_names(permissions: Iterable[UpdatePermission], origin: dns.name.Name) -> Sequence[bytes]:
-    """Each name that these permissions cover has one of these parts in its wire format: a quick test for many names."""
+    """Byte strings for a quick filter: the wire format of every covered name contains at least one of them."""
     parts = []
     for permission in permissions:
         for pattern in permission.names or ("@",):
