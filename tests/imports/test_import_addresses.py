@@ -91,5 +91,5 @@ def test_the_size_of_integers_determines_the_family(given: tuple[str, str]) -> N
 
 @pytest.mark.parametrize("given", NO_NUMBERS, ids=lambda one: ascii(one)[:40])
 def test_invalid_integers_are_refused(given: tuple[str, str]) -> None:
-    with pytest.raises(ValueError, match=r"not an? ?address|not addresses|is before"):
+    with pytest.raises(ValueError, match=r"not an IP address|not a pair of IP addresses|is before"):
         parse_numbers(*given)
