@@ -5,7 +5,7 @@ import random
 
 import yaml
 
-from trunkline.cli.export import _item, _short, body_to_yaml, sections_to_yaml, to_yaml
+from trunkline.cli.export import _list_item, _with_short_references, body_to_yaml, sections_to_yaml, to_yaml
 from trunkline.client import sections_of
 from trunkline.documents.reading.read import read_data
 
@@ -55,7 +55,7 @@ def test_text_is_that_of_a_whole_section():
     }
     bodies = sections_of(entry.document for entry in read_data(fields))
     assert sections_to_yaml(fields) == "\n".join(
-        to_yaml({name: list(map(_short, document))}) for name, document in bodies.items()
+        to_yaml({name: list(map(_with_short_references, document))}) for name, document in bodies.items()
     )
 
 
@@ -113,5 +113,5 @@ def test_records_are_written_as_by_pyyaml():
         "updates": [],
         "dynamic_records": json.loads(json.dumps(records[:50])),  # PyYAML writes the same object only once
     }
-    assert _item(zone) == to_yaml([zone])
+    assert _list_item(zone) == to_yaml([zone])
     assert yaml.safe_load(body_to_yaml(zone)) == zone

@@ -175,7 +175,7 @@ impl Answer {
         }
     }
 
-    /// Selects records for a query. `rotation` is the number of earlier queries. Returns nothing if the answer is empty.
+    /// Selects records for a query. `rotation` counts the earlier queries. Returns nothing if the answer is empty.
     pub fn select(&self, rotation: u32, rng: &mut Rng) -> Option<Selection<'_>> {
         let span = self.draw.select(self.groups.len(), rotation, rng);
         // If groups rotate, their records rotate once per round. So each record comes first equally often.
