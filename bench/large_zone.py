@@ -35,7 +35,8 @@ ZONES_FILE = "zones.yaml"
 EARLIER_UPDATES = 10
 ROUNDS = 5
 PAUSE = 0.1
-TIMEOUT = 120.0
+TIMEOUT = 600.0
+"""Seconds. The first update waits until the other node has parsed the whole zone, which is slow on a busy machine."""
 SECRET = "bm90IGEgc2VjcmV0LCBqdXN0IGEgdGVzdA=="
 KEY = dns.tsig.Key("bench", SECRET)
 
