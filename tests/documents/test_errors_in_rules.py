@@ -29,7 +29,7 @@ def rule(document: Document, *_: Any) -> Iterator[FieldProblem]:
 
 @pytest.mark.parametrize("examine", [warn.warn, lambda config: check.check(config, KNOWN_LINES)])
 def test_other_documents_are_examined(examine: Any, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(warn, "_of_document", rule)
+    monkeypatch.setattr(warn, "_warnings_of_document", rule)
     monkeypatch.setattr(check, "_problems_of", rule)
     first, second = examine(config(BROKEN, OTHER))
     assert str(first).startswith(f"zone broken.example: {ERROR}")

@@ -33,7 +33,7 @@ def warn(config: Config, changed: Iterable[Key] | None = None) -> list[Problem]:
     hosts = HostWarnings(config)
     warnings = []
     for document in _affected(config, changed):
-        for warning in findings(_of_document, document, config, once, hosts):
+        for warning in findings(_warnings_of_document, document, config, once, hosts):
             warnings.append(warning.at(f"{document.kind} {document.key}"))
     return warnings
 
@@ -66,35 +66,35 @@ def _inside_zones(zones: Container[str], config: Config) -> Iterator[Key]:
             yield Zone.kind, name
 
 
-def _of_document(
+def _warnings_of_document(
     document: Document, config: Config, once: OncePerSettings, hosts: HostWarnings
 ) -> Iterable[FieldProblem]:
     match document:
         case Address():
-            return _of_address(document)
+            return _warnings_of_address(document)
         case Pool():
-            return _of_pool(document, config)
+            return _warnings_of_pool(document, config)
         case AccessDomain():
-            return _of_access_domain(document, config, once, hosts)
+            return _warnings_of_access_domain(document, config, once, hosts)
         case Zone():
             return zone_warnings(document, config)
         case Settings():
-            return _of_settings(document, config)
+            return _warnings_of_settings(document, config)
     return ()
 
 
-def _of_address(address: Address) -> FieldProblems:
+def _warnings_of_address(address: Address) -> FieldProblems:
     if address.mode == "auto" and address.manual_status == "unavailable":
         yield FieldProblem("manual_status", Reason("manual_status_ignored"))
 
 
-def _of_pool(pool: Pool, config: Config) -> FieldProblems:
-    yield from _of_members("addresses", pool, pool.addresses)
+def _warnings_of_pool(pool: Pool, config: Config) -> FieldProblems:
+    yield from _warnings_of_members("addresses", pool, pool.addresses)
     if find_policy(pool.policy).keeps_active:
-        yield from _of_standbys(pool, config)
+        yield from _warnings_of_standbys(pool, config)
 
 
-def _of_settings(settings: Settings, config: Config) -> FieldProblems:
+def _warnings_of_settings(settings: Settings, config: Config) -> FieldProblems:
     for index, name in enumerate(settings.rollout.first):
         if name not in config.nodes:
             yield FieldProblem(f"rollout.first.{index}", Reason("first_node_missing", name=name))
@@ -102,38 +102,38 @@ def _of_settings(settings: Settings, config: Config) -> FieldProblems:
         yield FieldProblem("brake.window", Reason("window_ignored"))
 
 
-def _of_access_domain(
+def _warnings_of_access_domain(
     domain: AccessDomain, config: Config, once: OncePerSettings, hosts: HostWarnings
 ) -> FieldProblems:
-    yield from once(_of_steering, domain, config)
+    yield from once(_warnings_of_steering, domain, config)
     zone = config.zone_of(domain.name)
     if zone is None or not domain.enabled:
         return
-    yield from _of_other_records(domain, zone, config)
+    yield from _warnings_of_other_records(domain, zone, config)
     yield from gap_problems(domain, zone, config)
     yield from unsteered_records(domain, zone, config)
     yield from hosts.of_hints(domain)
     if targets := once(cname_targets, domain, config):
         _, field = targets[0]
         yield from hosts.of_alias(domain, field)
-        yield from _of_shared_alias(domain, zone, config)
+        yield from _warnings_of_shared_alias(domain, zone, config)
 
 
-def _of_steering(domain: SteeringSettings, config: Config) -> FieldProblems:
-    yield from _of_members("pools", domain, domain.pools)
+def _warnings_of_steering(domain: SteeringSettings, config: Config) -> FieldProblems:
+    yield from _warnings_of_members("pools", domain, domain.pools)
     pools = [config.pools[ref.pool] for ref in domain.pools]
     policies = [domain.policy] + [pool.policy for pool in pools]
     if domain.parent_lines and not any(find_policy(name).by_line for name in policies):
         yield FieldProblem("parent_lines", Reason("parent_lines_ignored", policies=policies_with("by_line")))
     if domain.all_down_records and domain.all_down != "records":
         yield FieldProblem("all_down_records", Reason("all_down_records_ignored", all_down=domain.all_down))
-    yield from _of_alerts(domain)
+    yield from _warnings_of_alerts(domain)
     members = (ref.address for pool in pools if pool.enabled for ref in pool.addresses)
     if domain.enabled and not any(config.addresses[name].enabled for name in members):
         yield FieldProblem("pools", Reason("no_enabled_pool"))
 
 
-def _of_alerts(domain: SteeringSettings) -> FieldProblems:
+def _warnings_of_alerts(domain: SteeringSettings) -> FieldProblems:
     """Alert groups and events that have no effect, and access domains whose alerts nobody receives."""
     if domain.alert_mode == "global" and domain.alert_groups:
         yield FieldProblem("alert_groups", Reason("alerts_are_global"))
@@ -143,7 +143,7 @@ def _of_alerts(domain: SteeringSettings) -> FieldProblems:
         yield FieldProblem("alert_mode", Reason("nobody_alerted"))
 
 
-def _of_other_records(domain: AccessDomain, zone: Zone, config: Config) -> FieldProblems:
+def _warnings_of_other_records(domain: AccessDomain, zone: Zone, config: Config) -> FieldProblems:
     """Other records of the zone at the same name, and DNAME records above it."""
     other_types = set(_other_access_domains(domain, config))
     if zone.contents.dnames or not zone.contents.has_none_at(domain.name):
@@ -162,7 +162,7 @@ def _of_other_records(domain: AccessDomain, zone: Zone, config: Config) -> Field
         yield FieldProblem(field, Reason("cname_hides_records", types=types, name=domain.name, zone=zone.name))
 
 
-def _of_shared_alias(domain: AccessDomain, zone: Zone, config: Config) -> FieldProblems:
+def _warnings_of_shared_alias(domain: AccessDomain, zone: Zone, config: Config) -> FieldProblems:
     """A CNAME that only a share of the queries gets does not answer the other type of address."""
     pools = (config.pools[ref.pool] for ref in domain.pools)
     pool_types = {pool.type for pool in pools if pool.enabled}
@@ -192,7 +192,7 @@ def _target_names(domain: AccessDomain, config: Config) -> set[str]:
     return {name for name, _ in cname_targets(domain, config)}
 
 
-def _of_members(field: str, owner: SteeringSettings | Pool, members: Sequence[Share]) -> FieldProblems:
+def _warnings_of_members(field: str, owner: SteeringSettings | Pool, members: Sequence[Share]) -> FieldProblems:
     """Settings of pools or addresses in a list that its policy does not use, or needs."""
     policy = find_policy(owner.policy)
     if owner.sequence_mode == "non_preemptive" and not policy.keeps_active:
@@ -201,7 +201,7 @@ def _of_members(field: str, owner: SteeringSettings | Pool, members: Sequence[Sh
     if not policy.by_weight and len({member.weight for member in members}) > 1:
         yield FieldProblem(field, Reason("weights_ignored", policy=policy.name, policies=policies_with("by_weight")))
     if policy.by_line:
-        yield from _of_missing_lines(field, members)
+        yield from _warnings_of_missing_lines(field, members)
         return
     for index, member in enumerate(members):
         if member.lines:
@@ -209,7 +209,7 @@ def _of_members(field: str, owner: SteeringSettings | Pool, members: Sequence[Sh
             yield FieldProblem(f"{field}.{index}.lines", reason)
 
 
-def _of_missing_lines(field: str, members: Sequence[Share]) -> FieldProblems:
+def _warnings_of_missing_lines(field: str, members: Sequence[Share]) -> FieldProblems:
     """For a policy that uses lines. If no member has the line default, the first member serves all other clients."""
     substitute = None
     if members and not any("default" in member.lines for member in members):
@@ -220,7 +220,7 @@ def _of_missing_lines(field: str, members: Sequence[Share]) -> FieldProblems:
             yield FieldProblem(f"{field}.{index}", Reason("member_without_lines"))
 
 
-def _of_standbys(pool: Pool, config: Config) -> FieldProblems:
+def _warnings_of_standbys(pool: Pool, config: Config) -> FieldProblems:
     """Standby addresses after an address that is never down."""
     references = sorted(pool.addresses, key=lambda ref: ref.serial)
     addresses = [config.addresses[ref.address] for ref in references]
