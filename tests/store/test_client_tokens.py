@@ -89,7 +89,7 @@ async def test_tokens_are_pruned_with_the_history(store: Store) -> None:
 
 @pytest.mark.parametrize("value", ["", "x" * 65, "caf\xe9", "two\nlines", "tab\t", "\x7f"])
 def test_invalid_tokens_are_refused(value: str) -> None:
-    with pytest.raises(DocumentError, match=r"is not 1 to 64 printable ASCII characters \(a random UUID"):
+    with pytest.raises(DocumentError, match=r"is not 1 to 64 printable ASCII characters \(use a random UUID"):
         IdempotencyKey.of(value, b"")
 
 

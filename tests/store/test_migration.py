@@ -17,7 +17,7 @@ import pytest
 from tests.store import format_2, interrupted_migration
 from tests.support.memory_store import MemoryStore
 from trunkline.errors import EntryUnreadable, StoreUnreadable
-from trunkline.replication.etcd_source import EtcdUrl, move_store
+from trunkline.replication.etcd_url import EtcdUrl, move_store
 from trunkline.store import migration
 from trunkline.store.contract import (
     SWITCH,
