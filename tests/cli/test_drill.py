@@ -11,6 +11,7 @@ import pytest
 
 from tests.cli.conftest import Run
 from tests.support.given import override
+from trunkline.cli import drill
 from trunkline.client import Client
 
 pytestmark = pytest.mark.usefixtures("tutorial")
@@ -30,8 +31,11 @@ def during_a_drill(gtm: Client, act: Callable[[], object]) -> threading.Thread:
     return thread
 
 
-def test_a_server_leaves_the_answers_and_returns(run: Run, gtm: Client) -> None:
-    ended = run("drill", "server-mobile", "--for", "1s", "--json")
+def test_a_server_leaves_the_answers_and_returns(run: Run, gtm: Client, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The drill's time is up at once, but its override does not expire before the command has seen the answers."""
+    follow = drill._follow
+    monkeypatch.setattr(drill, "_follow", lambda client, server, before, end: follow(client, server, before, end - 300))
+    ended = run("drill", "server-mobile", "--for", "5m", "--json")
     assert ended.exit_code == 0, ended.output
     report = json.loads(ended.stdout)
     moved = {(row["line"], *row["before"]): row["after"] for row in report["moved"]}
@@ -39,7 +43,7 @@ def test_a_server_leaves_the_answers_and_returns(run: Run, gtm: Client) -> None:
     assert (report["outcome"], report["not_restored"]) == ("completed", [])
     assert 0 < report["published_after"] < report["seconds"]
     assert report["recovered_after"] is not None
-    assert "server-mobile is out of service for 1s" in ended.stderr
+    assert "server-mobile is out of service for 5m" in ended.stderr
     assert gtm.list("override").body == []
 
 
