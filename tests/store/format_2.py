@@ -15,6 +15,9 @@ from trunkline.store.sqlite import SqliteStore
 
 FILE = Path(__file__).with_name("format_2.sqlite.xz")
 
+KEY_PARAMETER = "token" if hasattr(contract, "ClientToken") else "idempotency_key"
+"""The parameter of `Store.write` for the idempotency key, in that release or in this one."""
+
 LOGS = (SWITCH, ALERT, MOMENT, STATUS)
 
 
@@ -38,7 +41,7 @@ async def fill(store: Store, key_type: Any) -> None:
     for at, body in enumerate(zones):
         edits = [Edit("zone", "z", body), Edit("pool", "p", {"n": at})]
         key = key_type.of("key", b"") if at == 6 else None
-        await store.write(edits, by="ann", why=f"write {at}", at=at, token=key)
+        await store.write(edits, by="ann", why=f"write {at}", at=at, **{KEY_PARAMETER: key})
     for at in range(4):
         others = [LogEntry(log, at, "address", "n7.", {"state": at}) for log in (ALERT, STATUS, MOMENT)]
         await store.record([*others, *switches(at + 3)])
