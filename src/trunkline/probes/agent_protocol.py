@@ -79,7 +79,7 @@ class CheckReport(AssignedCheck):
     def of(cls, report: Report, endpoint: str, now: float, *, with_reason: bool = False) -> CheckReport:
         """The message for a report that is sent at `now`, in seconds since the epoch.
 
-        Earlier releases refuse messages with a reason.
+        Without `with_reason`, the reason is sent only as text: earlier releases refuse the field `reason`.
         """
         task = report.task
         return cls.model_construct(
@@ -130,7 +130,7 @@ class Reports(Message):
     @field_validator("reports", mode="before")
     @classmethod
     def _count_first(cls, reports: Any) -> Any:
-        """pydantic would validate all reports before it counts them."""
+        """Refuses too many reports at once. pydantic would validate all of them before it counts them."""
         if isinstance(reports, list) and len(reports) > MAX_REPORTS:
             raise ValueError(Reason("too_long", max_length=MAX_REPORTS, count=len(reports)))
         return reports

@@ -29,7 +29,7 @@ class Assignment:
 
 
 def assignments_of(config: Config, location: str, names: Iterable[str] | None = None) -> dict[Task, Assignment]:
-    """The tasks that this location runs: those of monitors that name it, or that name no location at all.
+    """The tasks that this location runs: the monitor of each names this location, or no location at all.
 
     With `names`, only the tasks of these addresses.
     """
@@ -53,9 +53,10 @@ def runs_at(monitor: Monitor, location: str) -> bool:
 
 
 def expected_of(config: Config, local_location: str, names: Iterable[str] | None = None) -> dict[Task, ExpectedTask]:
-    """Every task with the locations that run it: those that its monitor names, or all, including `local_location`.
+    """Every task with the locations that run it.
 
-    With `names`, only the tasks of these addresses.
+    These are the locations that its monitor names. If it names none, they are all locations and `local_location`.
+    With `names`, only the tasks of these addresses are returned.
     """
     everywhere = config.locations | {local_location}
     lines = _lines(config, everywhere)

@@ -15,7 +15,7 @@ from trunkline.documents.failover_time import JITTER
 from trunkline.health.observation import Task
 
 TICKS_PER_SECOND = 50
-"""Checks begin only at this many times per second, so that several can start each time the process wakes up."""
+"""Checks begin only on a tick, so that several can start each time the process wakes up."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,7 +44,8 @@ def phase(task: Task, location: str) -> float:
 
     It spreads tasks that are assigned together over the interval, and is always the same for a task and location.
     """
-    return (crc32(f"{location} {task}".encode()) + 1) / 2**32
+    checksum = crc32(f"{location} {task}".encode())
+    return (checksum + 1) / 2**32  # a CRC-32 is less than 2**32
 
 
 T = TypeVar("T")
@@ -53,8 +54,8 @@ NEW_TASK_PERIOD = 4
 """While both repeated checks and first checks of new tasks are due, one in this many is a first check."""
 
 NEW_TASK_PERIOD_IF_LATE = 20
-"""The period while repeated checks begin late. They delay the detection of failures, and a new server counts as up
-anyway."""
+"""Replaces NEW_TASK_PERIOD while repeated checks begin late. A late repeated check delays the detection of a failure,
+whereas a new server counts as up even before its first check."""
 
 LATE_SECONDS = 0.02
 """A check that has been due for longer than this is late."""
@@ -72,7 +73,7 @@ class CheckQueue(Generic[T]):
     """Checks that are not due yet or wait for their turn. All times are from one monotonic clock.
 
     Without turns, an overloaded process would check all other servers before it confirms a failure. And thousands of
-    new servers, all due at once, would delay the checks of those that are in use.
+    new servers, all due at once, would delay the checks of the servers that are in use.
     """
 
     def __init__(self) -> None:

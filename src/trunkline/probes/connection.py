@@ -1,7 +1,7 @@
 """TCP and TLS connections for checks.
 
-The TLS settings do not depend on the version and build of Python: its defaults change, and refuse servers that browsers
-and curl accept.
+The TLS settings are explicit, so that they do not depend on the version and build of Python. Python's defaults change
+between versions, and refuse servers that browsers and curl accept.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ MAX_BUFFERED_BYTES = 65_536
 """Maximum number of received bytes that are buffered. Reading from the server is paused above this."""
 
 _NO_NAME = "0.0.0.0"
-"""An IP address is never sent as a name (RFC 6066 section 3), so this leaves the name out of the handshake."""
+"""As the server name, this leaves SNI out of the handshake: an IP address is never sent (RFC 6066 section 3)."""
 
 PERMISSIVE_CIPHERS = "DEFAULT:@SECLEVEL=0"
 """OpenSSL's default ciphers, including those without forward secrecy or with SHA-1. Level 0 permits keys and signatures
@@ -74,7 +74,7 @@ class Connection(asyncio.Protocol):
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
         """Called by asyncio, like the two methods below; see asyncio.Protocol."""
-        self.transport = cast(asyncio.Transport, transport)  # uvloop's class is not a subclass of it
+        self.transport = cast(asyncio.Transport, transport)  # uvloop's transports do not inherit from asyncio's
 
     def data_received(self, data: bytes) -> None:
         self._received += data
@@ -98,8 +98,8 @@ async def connect(
 ) -> Connection:
     """Connects to an IP address. The caller has to close the connection.
 
-    `name` is the server name for SNI, `alpn` the application protocol (RFC 7301), `source` the address to connect from
-    without TLS; None means the one that the system selects.
+    `name` is the server name for SNI, and `alpn` the application protocol (RFC 7301). `source` is the local address of
+    a connection without TLS; if it is None, the system selects the address.
     """
     loop = asyncio.get_running_loop()
     if tls is None:
@@ -144,7 +144,7 @@ def certificate_left(connection: Connection) -> float | None:
     try:
         expires = x509.load_der_x509_certificate(certificate).not_valid_after_utc
         return expires.timestamp() - time.time()
-    except ValueError:  # the module is stricter than OpenSSL, which accepted the certificate
+    except ValueError:  # cryptography is stricter than OpenSSL, which accepted the certificate
         return None
 
 

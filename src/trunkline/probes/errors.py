@@ -42,7 +42,7 @@ _ERRORS = {
     errno.EPIPE: "connection_closed",
     errno.ENETUNREACH: "network_unreachable",
     errno.EHOSTUNREACH: "host_unreachable",
-    errno.EACCES: "router_forbids",  # reported by ICMPv6; a refusal by this machine is detected before
+    errno.EACCES: "router_forbids",  # reported by ICMPv6; a refusal by this machine is detected by require_route
 }
 
 _LOCAL_ERRORS = {
@@ -55,16 +55,19 @@ _LOCAL_ERRORS = {
     errno.EAFNOSUPPORT: ("no_address_family", LocalCause.NO_ROUTE),
     errno.EPERM: ("not_permitted", LocalCause.NO_ROUTE),
 }
-"""The reason and cause of each error of this machine. NO_ROUTE affects some addresses, other causes every check."""
+"""The reason and cause of each error of this machine.
+
+NO_ROUTE affects only some addresses. The other causes affect every check.
+"""
 
 NAME_UNKNOWN = frozenset(
     getattr(socket, name) for name in ("EAI_NONAME", "EAI_NODATA", "EAI_ADDRFAMILY") if hasattr(socket, name)
 )
-"""Errors of getaddrinfo() if the name does not exist or has no address. All other errors mean that the resolver failed.
-They do not show whether the resolver itself or the DNS servers of the name are the cause."""
+"""Errors of getaddrinfo() if the name does not exist or has no address. All other errors mean that the lookup failed,
+and do not show whether the resolver or the DNS servers of the name are the cause."""
 
 _UNREACHABLE = (errno.ENETUNREACH, errno.EHOSTUNREACH, errno.ENETDOWN, errno.EHOSTDOWN, errno.EACCES, errno.EINVAL)
-"""The system's errors if there is no route, or if a router reported that."""
+"""The system's errors if this machine has no route, or if a router reports that the host is unreachable."""
 
 CONNECTION_LOST_ERRORS = (ConnectionResetError, ConnectionAbortedError, BrokenPipeError, ssl.SSLEOFError, HungUp)
 """The exceptions that mean that an established connection was lost."""

@@ -33,7 +33,7 @@ CONNECT_DELAY = 0.25
 """Seconds after which the next address of another host is tried as well, as RFC 8305 section 5 recommends."""
 
 _URL_CHARACTERS = "".join(map(chr, range(0x21, 0x7F)))
-"""Characters that a URL contains unchanged; all others are percent-encoded."""
+"""Printable ASCII without the space. A URL contains these characters unchanged; all others are percent-encoded."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -144,9 +144,9 @@ def _close(result: Connection | Exception) -> None:
 
 
 def _with_defaults(headers: Mapping[str, str], decode: bool) -> Mapping[str, str]:
-    """The monitor's headers and the default ones that it does not set.
+    """The monitor's headers, and the default headers that the monitor does not set.
 
-    With `decode`, only encodings that this module can decode are accepted.
+    With `decode`, Accept-Encoding lists only encodings that the module http1 can decode.
     """
     if not headers:
         return DEFAULT_HEADERS
@@ -210,9 +210,9 @@ def _next_hop(hop: _Hop, first: _Hop, reply: HttpReply) -> _Hop:
 
 def _becomes_get(method: str, status: int) -> bool:
     """Whether a redirect with this status changes the method to GET."""
-    if status in (301, 302):
+    if status in (301, 302):  # Moved Permanently, Found
         return method == "POST"
-    return status == 303 and method != "HEAD"
+    return status == 303 and method != "HEAD"  # See Other
 
 
 def _host_of(url: SplitResult) -> tuple[str, str]:
@@ -228,5 +228,5 @@ def _host_of(url: SplitResult) -> tuple[str, str]:
 
 
 def _bracketed(name: str) -> str:
-    """A host as it is written in a URL: an IPv6 address stands in brackets."""
+    """A host as it is written in a URL: an IPv6 address is enclosed in brackets."""
     return f"[{name}]" if ":" in name else name

@@ -34,12 +34,16 @@ _GZIP = 31
 _ZLIB = 15
 _RAW = -15
 
+_GZIP_MAGIC = b"\x1f\x8b"
+"""The first bytes of gzip data (RFC 1952 section 2.3.1)."""
+
 
 async def exchange(
     connection: Connection, request: HttpRequest, headers: list[tuple[str, str]], began: float
 ) -> HttpReply:
-    """The final response, with the first `request.read` bytes of its decoded body, or fewer if they are enough.
-    The latency is from `began` to the headers.
+    """The final response, with the first `request.read` bytes of its decoded body.
+
+    Reading stops earlier if `request.enough` accepts what has arrived. The latency is from `began` to the headers.
 
     Raises h11.LocalProtocolError if the request is invalid, BadReply if the response is. If this is cancelled after the
     headers have arrived, the cause of the CancelledError is Unfinished.
@@ -67,7 +71,7 @@ def _encode_head(method: str, target: str, headers: tuple[tuple[str, str], ...])
 
 
 class _Reply:
-    """What has arrived of the response to a request with this method. `read` is the number of needed bytes of its body.
+    """The part of a response that has arrived. `method` is the request's; `read` is how many body bytes are needed.
 
     `head` is the head of the final response; None until it is complete.
     """
@@ -100,7 +104,7 @@ class _Reply:
             self._take_head(data)
 
     def _take_head(self, data: bytes) -> None:
-        """Interim responses are ignored (RFC 9110 section 15.2)."""
+        """Adds data to the head. Interim responses (1xx) are skipped (RFC 9110 section 15.2)."""
         searched = len(self._data)
         self._data += data
         while end := end_of_head(self._data, searched):
@@ -117,8 +121,8 @@ class _Reply:
         refuse_other_protocol(self._data)
         self._require_short_head(len(self._data))
 
-    def _require_short_head(self, more: int) -> None:
-        if self._parsed_size + more > MAX_HEAD_BYTES:
+    def _require_short_head(self, unparsed_size: int) -> None:
+        if self._parsed_size + unparsed_size > MAX_HEAD_BYTES:
             raise BadReply(Reason("http_long_head", kib=MAX_HEAD_BYTES // 1024))
 
     def _begin_body(self, head: Head) -> None:
@@ -182,14 +186,14 @@ class _Inflate:
         if self._decode is None:
             self._start += data
             data = self._start
-            if len(data) < 2:
+            if len(data) < len(_GZIP_MAGIC):
                 return b""
             self._decode = self._begin(data)
         return self._decode(data, max_size)
 
     def _begin(self, data: bytes) -> Decode:
         """Selects the format. `deflate` means the zlib format, but many servers send raw deflate data."""
-        if data.startswith(b"\x1f\x8b"):
+        if data.startswith(_GZIP_MAGIC):
             candidates = [_GZIP]
         elif self._coding == "deflate":
             candidates = [_ZLIB, _RAW]

@@ -19,6 +19,7 @@ _LENGTH = re.compile(r"\s*\+?([0-9]+)")
 _BLANK_LINE = re.compile(rb"\n\r{0,2}\n")
 
 _BLANK_LINE_SIZE = 4
+"""Maximum number of bytes that _BLANK_LINE matches."""
 
 _FOLDED = (" ", "\t")
 """A line that begins with one of these continues the previous line (RFC 9112 section 5.2)."""
@@ -33,7 +34,7 @@ TLS_RECORDS = (b"\x15\x03", b"\x16\x03")
 """The first bytes of a TLS alert and of a TLS handshake (RFC 8446 section 5.1)."""
 
 _SIZE_LINE = re.compile(rb"(?:\r?\n)?([0-9A-Fa-f]{1,16})[ \t]*(?:;[^\n]*)?\r*\n")
-"""The size of a chunk in hexadecimal digits, and extensions. The line end after the chunk before it comes first."""
+"""The line that begins a chunk: the line end of the previous chunk, the size in hexadecimal digits, and extensions."""
 
 MAX_SIZE_LINE_BYTES = 16_384
 """Maximum number of bytes of the line with the size of a chunk, including its extensions."""
@@ -44,7 +45,7 @@ STATUSES_WITHOUT_BODY = (204, 304)
 class Head(NamedTuple):
     """The status and headers of a response.
 
-    The names of `headers` are in lower case; of several with the same name the last one counts. `length` is the size of
+    The names of `headers` are in lower case. If a header is repeated, its last value counts. `length` is the size of
     the body; None if the body is `chunked`, or ends with the connection.
     """
 
@@ -123,7 +124,8 @@ def body_of(head: Head, method: str) -> _Sized | _Chunked:
     """The body of a response to a request with that method.
 
     `take` returns the body's part of the next data from the server, and raises BadReply if the framing is invalid.
-    `is_whole` says that the body has ended. With `needs_end`, a body is cut short if the connection closes before.
+    `is_whole` says that the body has ended. `needs_end` says that the body is incomplete if the connection closes
+    before `is_whole` is set.
     """
     if method == "HEAD" or head.status in STATUSES_WITHOUT_BODY:
         return _Sized(0)
@@ -131,7 +133,7 @@ def body_of(head: Head, method: str) -> _Sized | _Chunked:
 
 
 class _Sized:
-    """A body with a length, or one that ends with the connection (None)."""
+    """A body of `length` bytes. If `length` is None, the body ends with the connection."""
 
     def __init__(self, length: int | None) -> None:
         self._left = length

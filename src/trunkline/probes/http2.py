@@ -24,8 +24,13 @@ from trunkline.probes.http1_message import TLS_RECORDS
 from trunkline.reasons.reason import Reason
 
 STREAM = 1
+"""The ID of the only stream that a check opens."""
+
 FRAME_HEADER_BYTES = 9
-"""Bytes of a frame's header: length in three, type, flags, stream in four (RFC 9113 section 4.1)."""
+"""Bytes of a frame's header: three for the length, one each for type and flags, four for the stream (section 4.1)."""
+
+GOAWAY_FIELDS_BYTES = 8
+"""Minimum payload of a GOAWAY frame: four bytes for the last stream, and four for the error code."""
 
 MAX_FRAME_BYTES = 16_384
 """Maximum payload of a frame in bytes. This is the default; we do not allow the server more."""
@@ -78,7 +83,7 @@ def _client() -> H2Connection:
 
 def _receive(http: H2Connection, frame: bytes, reply: _Reply) -> None:
     frame_type = frame[3]
-    if frame_type == GOAWAY and len(frame) >= FRAME_HEADER_BYTES + 8:
+    if frame_type == GOAWAY and len(frame) >= FRAME_HEADER_BYTES + GOAWAY_FIELDS_BYTES:
         last_stream = int.from_bytes(frame[9:13]) & 0x7FFF_FFFF  # the highest bit is reserved
         error_code = int.from_bytes(frame[13:17])
         _shutdown(last_stream, error_code)
@@ -125,7 +130,7 @@ class _Frames:
 
     def _check_greeting(self) -> None:
         """Raises BadReply unless the server begins with a SETTINGS frame (RFC 9113 section 3.4)."""
-        if self._begun or len(self._data) < 4:
+        if self._begun or len(self._data) < 4:  # the fourth byte is the type of the frame
             return
         self._begun = True
         if self._data.startswith(b"HTTP"):
@@ -149,7 +154,7 @@ class _Reply:
     complete: bool = False
 
     def take(self, event: Event) -> None:
-        """Adds an event. Later ones are ignored: many servers reset the stream after the response (section 8.1)."""
+        """Adds an event, unless the response is complete: many servers reset the stream after it (section 8.1)."""
         if self.complete or getattr(event, "stream_id", STREAM) != STREAM:
             return
         match event:

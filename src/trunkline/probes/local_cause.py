@@ -1,5 +1,7 @@
-"""Causes on this machine that affect the checks of all servers, such as too few file descriptors: a check needs one or
-two, and by default a process may have only 1,024."""
+"""Causes on this machine that affect the checks of all servers, such as too few file descriptors.
+
+A check needs one or two descriptors, and by default a process may have only 1,024.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +27,7 @@ class LocalCause(StrEnum):
 
 
 WANTED_DESCRIPTORS = 65_536
-"""The soft limit to set. The default is low only for programs that use select()."""
+"""The soft limit to set. The system's default is low only for the sake of programs that use select()."""
 
 RESERVED_DESCRIPTORS = 16
 """Descriptors that checks do not use, so that the API, alerts and the store still work when all others are in use."""

@@ -40,7 +40,7 @@ from trunkline.runtime.destinations import DEFAULT, Destinations
 from trunkline.runtime.logs import log
 
 REFERENCE_TEST_GAP = 1.0
-"""Minimum seconds between two tests of the references. All checks that fail in between share the next one."""
+"""Minimum seconds between two tests of the references. All checks that fail in between share the next test."""
 
 REFERENCE_TIMEOUT = 1.0
 """Seconds within which a reference has to respond."""
@@ -49,7 +49,7 @@ REFERENCE_PACKETS = 2
 """Number of packets of a ping. One reply is enough."""
 
 _DISCARD_PORT = 9
-"""Any port works, because nothing is sent."""
+"""The port that require_route connects its UDP socket to. Any port works, because nothing is sent."""
 
 
 class Prober(Protocol):
@@ -98,8 +98,10 @@ class _Outcome(NamedTuple):
 
 
 async def _check_name(monitor: Monitor, target: Target, seconds: float) -> _Outcome:
-    """Checks the addresses of a domain name until one passes. Each of them has an equal share of the first half of the
-    time, before the next one is checked as well."""
+    """Checks the addresses of a domain name until one passes.
+
+    The starts of the checks are spread evenly over the first half of the time. Earlier checks continue meanwhile.
+    """
     limit = TimeLimit(seconds)
     began = monotonic()
     try:
@@ -189,7 +191,7 @@ async def _check(monitor: Monitor, target: Target, limit: TimeLimit, seconds: fl
     """Sends the request with the function for its type. Raises NoAnswer if there is no response and the monitor expects
     one.
 
-    Ping and UDP apply the time limit themselves, because a missing response can be a valid result there.
+    Ping and UDP apply the time limit themselves, because a missing response can be a valid result for them.
     """
     request = monitor.request(secrets.randbits(16))
     match request:
@@ -266,7 +268,7 @@ class References:
     async def require_answer(self) -> None:
         """Raises CannotProbe if there are references and none of them responds.
 
-        The test always begins after this call, because an earlier one says nothing about the time of the failure.
+        The test always begins after this call, because an earlier test says nothing about the time of the failure.
         """
         if not self._references:
             return

@@ -4,8 +4,8 @@ getaddrinfo() can block for half a minute if the DNS servers of a name do not re
 its shared thread pool, where a few such names would block all others, and would wait for these threads at exit.
 
 If a lookup is slow, either the resolver of this machine does not respond, or the DNS servers of that name do not. To
-find out which, another name is looked up that resolved quickly before. If that succeeds, the resolver works. While the
-resolver does not respond, the last known addresses are used.
+find out which, this module looks up another name that resolved quickly before. If that lookup succeeds, the resolver
+works. While the resolver does not respond, the last known addresses are used.
 """
 
 from __future__ import annotations
@@ -38,9 +38,11 @@ SLOW_LOOKUP_SECONDS = 0.5
 """Seconds after which a lookup is slow, and the resolver is tested with another name."""
 
 TEST_WINDOW = 3 * SLOW_LOOKUP_SECONDS
-"""The resolver works if another lookup succeeds that began at most this many seconds after the slow one. A later lookup
-shows nothing about the slow one: the resolver may have been down before, and getaddrinfo() repeats a lost query only
-after 5 seconds."""
+"""The resolver works if another lookup succeeds that began at most this many seconds after the slow lookup.
+
+A later success shows nothing about the slow lookup: the resolver may have been down when the slow lookup began, and
+getaddrinfo() repeats a lost query only after 5 seconds.
+"""
 
 MAX_NAMES = 65_536
 """Maximum number of names whose last lookup is remembered. HTTP redirects can lead to any number of names."""
@@ -109,8 +111,8 @@ class Unanswered:
 
     @property
     def names(self) -> frozenset[str]:
-        """The names without a response. If these are all names that are looked up, the resolver is down; otherwise the
-        DNS servers of a name may be."""
+        """The names without a response. If no name that is looked up gets a response, the resolver is down. Otherwise
+        the cause may be the DNS servers of these names."""
         return frozenset(self._begun)
 
     def add(self, name: str, begun: float) -> None:
@@ -120,7 +122,7 @@ class Unanswered:
             self.since = begun if self.since is None else min(self.since, begun)
 
     def note_answer(self, begun: float) -> None:
-        """Called when a lookup got a response. All names are removed whose lookups began before it."""
+        """Called when a lookup that began at `begun` got a response. Removes the names whose lookups began earlier."""
         self._answered_at = max(self._answered_at, begun)
         self._begun = {name: started for name, started in self._begun.items() if started > self._answered_at}
         self.since = min(self._begun.values(), default=None)
@@ -169,7 +171,7 @@ class Resolver:
         self._other_queue: deque[_Lookup] = deque()
         """All other lookups that wait for a thread."""
         self._quick: dict[Key, bool] = {}
-        """Names whose last lookup was quick, the latest one last. The value is False for names in the hosts file."""
+        """Names whose last lookup was quick, oldest first. The value is False for names in the hosts file."""
         self._last_addresses: dict[Key, Addresses] = {}
         """The last known addresses of each name, for times when the resolver does not respond."""
         self._timer: asyncio.TimerHandle | None = None
@@ -208,9 +210,10 @@ class Resolver:
         raise result.with_traceback(None)
 
     async def _wait(self, lookup: _Lookup) -> Addresses | Exception | None:
-        """Waits for the result. If last addresses are known, waits only until the lookup is slow; then it returns None.
+        """Waits for the result of a lookup.
 
-        If the resolver is known to work, there is no reason to use them, so this waits longer.
+        If the name has last known addresses, this returns None as soon as the lookup is slow, so that they are used.
+        But if the resolver is known to work, there is no reason to use them, and this keeps waiting.
         """
         if lookup.key in self._last_addresses and not lookup.others_resolved:
             elapsed = monotonic() - lookup.begun if lookup.begun else 0
@@ -249,7 +252,7 @@ class Resolver:
             self._timer = asyncio.get_running_loop().call_later(SLOW_LOOKUP_SECONDS, self._test_resolver)
 
     def _start_waiting(self) -> None:
-        """Starts lookups while there are free threads, those of quick names first."""
+        """Starts lookups while there are free threads. Names that resolved quickly before come first."""
         self._start_from(self._quick_queue, max_running=self._threads)
         self._start_from(self._other_queue, max_running=self._threads - self._reserved)
 
@@ -310,7 +313,8 @@ class Resolver:
             self.unanswered.remove(lookup.name)
 
     def _note_resolved(self, begun: float) -> None:
-        """Marks the running lookups that this success says something about: the resolver worked when they began.
+        """Called when a lookup that began at `begun` has succeeded. Sets `others_resolved` in the running lookups that
+        began shortly before it.
 
         Lookups that began while the resolver did not respond are not marked, because their queries were lost.
         """

@@ -36,8 +36,8 @@ TIMER_ROUNDING = 0.0005
 """Seconds by which a timer may fire too early, because uvloop rounds to milliseconds."""
 
 SECONDS_PER_EXTRA_START = 0.0005
-"""One more check is started for each such period that an iteration of the event loop takes. While other threads
-compute, an iteration takes milliseconds."""
+"""For each period of this length that an iteration of the event loop takes, one extra check is started. While other
+threads compute, an iteration takes milliseconds."""
 
 MAX_STARTED = 64
 """Maximum number of checks that are started at the same time."""
@@ -48,7 +48,7 @@ Tallies = Mapping[tuple[Task, str], Tally]
 
 @dataclass(slots=True, eq=False)
 class _Check:
-    """An assigned task. `tick` is the time of its next check, `gap` the seconds between that check and the following.
+    """An assigned task. `tick` is the time of its next check, and `gap` the seconds from then to the check after it.
 
     `turn` is the priority of the next check. `running` is the running check, if any.
     """
@@ -121,7 +121,7 @@ class CheckScheduler:
         self._remembered = set(tallies)
 
     def last_reports(self) -> list[Report]:
-        """Reports with the loaded state of the assigned tasks. They have expired at their last check."""
+        """Reports with the loaded state of the assigned tasks. Each report expired at the time of its last check."""
         now = time.time()
         reports = []
         for task, endpoint in self.endpoints.items():
@@ -183,7 +183,7 @@ class CheckScheduler:
         return predecessors(new, existing, deleted)
 
     def _remove_changed(self, assignments: Mapping[Task, Assignment], replaced: Collection[Task]) -> None:
-        """Removes those of the replaced tasks that are changed or deleted, and their state if the endpoint differs."""
+        """Removes the replaced tasks that are changed or deleted. A task's state is kept only if its endpoint stays."""
         changed = [task for task in replaced if assignments.get(task) != self._assigned[task].assignment]
         for task in changed:
             endpoint = self._assigned[task].assignment.endpoint
@@ -227,7 +227,7 @@ class CheckScheduler:
                 self._next_start = loop.call_soon(self._start)
 
     def _start(self) -> None:
-        """Starts one check in each iteration of the event loop, and a few more if that takes long.
+        """Starts one check in each iteration of the event loop, and a few more if the iteration took long.
 
         If hundreds started at the same time, each would wait for the others, and its server would seem to be slow.
         """

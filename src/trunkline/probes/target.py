@@ -31,8 +31,8 @@ class Target:
     `endpoint` is an IP address or a domain name. `ip_version` selects A or AAAA records; None means either.
 
     `destinations` are the networks that this process may connect to. `source` is the address that packets leave from;
-    None means the one that the system selects. `chosen` is the one of the endpoint's addresses to connect to; without
-    it, the first.
+    if it is None, the system selects the address. `chosen` is the address of the endpoint to connect to; if it is
+    None, the first address is used.
     """
 
     endpoint: str
@@ -57,8 +57,8 @@ class Target:
     async def addresses_of(self, host: str) -> Sequence[str]:
         """The IP addresses of a host that this process may connect to, at least one and at most MAX_ADDRESSES.
 
-        Connect to these, not to the name, which may have others by then. Raises socket.gaierror if the name cannot be
-        resolved, and CannotProbe if this process may connect to none of them.
+        Connect to these addresses, not to the name, which may resolve differently by then. Raises socket.gaierror if
+        the name cannot be resolved, and CannotProbe if this process may connect to none of the addresses.
         """
         addresses = (host,) if _is_address(host) else await resolver().resolve(host, _FAMILY[self.ip_version])
         denying_network = self.destinations.network_that_denies
@@ -87,8 +87,8 @@ async def try_in_turn(
     """The result for each address that was tried, None if there is none yet. A result that `works` comes last.
 
     The next attempt begins when one has failed, or has taken `delay` seconds. The earlier attempts continue.
-    `attempt` gets the address, and the seconds since the first began, without those in which this process was
-    suspended. `discard` gets results that came too late.
+    `attempt` gets the address, and the seconds since the first attempt began. Time in which this process was suspended
+    is not counted. `discard` gets results that came too late.
     """
     untried = list(reversed(addresses))
     running: dict[asyncio.Task[Result], str] = {}

@@ -23,8 +23,8 @@ class TimeLimit:
     """Like asyncio.timeout, but counts only time in which the event loop was running.
 
     After a pause the event loop runs its timers before it reads its sockets. So a timer that fires late does not show
-    that the server is late. The limit is therefore divided into parts, and a part that ended late is repeated. Not more
-    than twice the number of parts are run, so a process that always gets too little CPU time does not wait forever.
+    that the server is late. The limit is therefore divided into parts, and a part that ended late is repeated. There
+    are at most as many repeats as parts, so a process that always gets too little CPU time does not wait forever.
     """
 
     def __init__(self, seconds: float) -> None:

@@ -26,8 +26,11 @@ _PROTOCOL = {socket.AF_INET: socket.IPPROTO_ICMP, socket.AF_INET6: socket.IPPROT
 _ECHO_REQUEST_TYPE = {socket.AF_INET: 8, socket.AF_INET6: 128}
 _ECHO_REPLY_TYPE = {socket.AF_INET: 0, socket.AF_INET6: 129}
 
+_ECHO_HEADER_BYTES = 8
+"""Bytes before the payload of an echo request or reply. The last two of them are the sequence number."""
+
 MAX_PACKET_SPACING = 0.1
-"""Maximum seconds between packets. It is less if needed to send the last one within half of the timeout."""
+"""Maximum seconds between packets. The spacing shrinks if needed to send all packets within half of the timeout."""
 
 MAX_DATAGRAM_BYTES = 65_535
 """Maximum size of a datagram in bytes."""
@@ -119,12 +122,12 @@ class _Ping:
         Packets from raw IPv4 sockets begin with the IP header (raw(7)).
         """
         if self.family == socket.AF_INET and self.icmp.type == socket.SOCK_RAW:
-            header_words = packet[0] & 0x0F
+            header_words = packet[0] & 0x0F  # the field IHL: the length of the IP header in words of four bytes
             packet = packet[4 * header_words :]
         is_echo_reply = packet[:1] == bytes([_ECHO_REPLY_TYPE[self.family]])
-        if not is_echo_reply or packet[8:] != self.token:
+        if not is_echo_reply or packet[_ECHO_HEADER_BYTES:] != self.token:
             return -1
-        return int.from_bytes(packet[6:8])
+        return int.from_bytes(packet[_ECHO_HEADER_BYTES - 2 : _ECHO_HEADER_BYTES])
 
 
 def _echo_request(family: socket.AddressFamily, number: int, token: bytes) -> bytes:
