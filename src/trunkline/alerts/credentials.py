@@ -12,7 +12,7 @@ from trunkline.reasons.reason import Reason
 _AUTHORITY = re.compile(r"[^/?#]*")
 
 _CREDENTIAL_IN_QUERY = re.compile(r"[?&](user|pass)=((?:[^&]|&(?![\w+-]+=))*)")
-"""A value ends at an & only if another field follows it."""
+"""The name and value of `user=` or `pass=` in a query. A value ends at an & only if another field follows it."""
 
 _SPECIAL_IN_AUTHORITY = "#?/:@[]%"
 _SPECIAL_IN_QUERY = "&;"
@@ -23,9 +23,9 @@ _REPLACEMENT_CHARACTER = "\ufffd"
 
 
 def misread_credentials(url: str, plugin: Any) -> Reason | None:
-    """How to escape special characters that end a user name or password too early; None if Apprise reads both whole.
+    """Advice to escape the special characters that end a user name or password too early; None if there are none.
 
-    Apprise would otherwise use a part of the password, or connect to another host, without an error.
+    Without escapes, Apprise would use a part of the password, or connect to another host, and report no error.
     `plugin` is Apprise's plugin for this URL, or None if Apprise does not accept the URL.
     """
     after_scheme = url.partition("://")[2]
@@ -53,6 +53,7 @@ def _lost_end_of_password(authority: str, after_authority: str, plugin: Any) -> 
         return ""
     if not port_or_password.isdecimal():
         return "" if getattr(plugin, "host", "") else lost_end  # some services have tokens with a colon
+    # The rest decides between HOST:PORT/PATH@MORE and USER:DIGITS/MORE@HOST. "[" is the start of an IPv6 address.
     begins_with_host = ("." in name and "@" not in name) or name in ("localhost", "[")
     ends_with_host = re.match(r"[\w-]*[.:]", host) is not None
     is_path = begins_with_host or not ends_with_host

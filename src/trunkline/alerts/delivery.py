@@ -29,14 +29,15 @@ HEAD_START = 0.05
 """Seconds between the starts of two attempts: many at once would slow down the event loop."""
 
 MAX_WAITING = 500
-"""Alerts that may wait for one URL. Above this the oldest is dropped, but a critical one only if all are critical."""
+"""Maximum number of alerts that wait for one URL. Above this, the oldest alert that is not critical is dropped. If all
+are critical, the oldest is dropped."""
 
 
 class Delivery:
     """Accepts alerts at any time and sends them while it runs. `report` is awaited with each result.
 
-    `gaps` has at least one element. Each attempt has its own thread, so that no channel can block the event loop;
-    errors of `report` are only logged.
+    `gaps` are the seconds between attempts, at least one value. Each attempt has its own thread, so that no channel can
+    block the event loop. Errors of `report` are only logged.
     """
 
     def __init__(
@@ -158,7 +159,7 @@ class Delivery:
 
 @dataclass
 class PendingAlert:
-    """An alert for a URL. `receivers` maps each contact group with that URL to its title for the channel."""
+    """An alert for a URL. `receivers` maps each contact group that has this URL to the title of its channel."""
 
     alert: Alert
     receivers: dict[str, str] = field(default_factory=dict)

@@ -90,8 +90,8 @@ class Gate:
         """The changes that become alerts now.
 
         The monitors of a server do not notice a failure or recovery at the same time, so a server counts as degraded
-        only when all of them have had time to notice. Locations differ too, so a server that is down for only some
-        lines waits just as long.
+        only when all of them have had time to notice. Locations do not notice at the same time either, so the alert for
+        a server that is down for only some lines is delayed just as long.
         """
         self._forget_disabled(config)
         ready = []
@@ -125,8 +125,8 @@ class Gate:
     def _short_failure(self, failure: StatusChange, recovery: StatusChange, window: float) -> list[StatusChange]:
         """The changes to report for a failure that ended while its alert waited.
 
-        A failure on some lines has changed answers. A single one is only in the event log, but a second one within
-        `window` seconds shows that the subject is flapping.
+        A failure on some lines has changed answers. The first such failure appears only in the event log. A second
+        failure within `window` seconds shows that the subject is flapping.
         """
         if not failure.status.lines or failure.event not in BAD:
             return []
@@ -152,7 +152,8 @@ class Gate:
     def _due(self, config: Config, availability: Availability, now: float) -> Iterator[StatusChange]:
         """The delayed changes that are due, one for each subject.
 
-        A degraded state is newer than the last change of flapping, so it wins. A drain may have begun meanwhile.
+        If a subject is both degraded and stable again, the degraded state is newer and wins. `planned` is determined
+        again, because a drain may have begun during the delay.
         """
         stable = _take_due(self._flapping, now)
         degraded = _take_due(self._degraded, now)
@@ -174,7 +175,8 @@ class Gate:
             self._flapping.pop(change.subject, None)
             sent.is_flapping = False
             sent.recovered = -math.inf
-        if change.is_planned and not is_critical and (is_problem or sent.severity is None):
+        is_recovery_from_sent_failure = not is_problem and sent.severity is not None
+        if change.is_planned and not is_critical and not is_recovery_from_sent_failure:
             self._flapping.pop(change.subject, None)
             sent.is_flapping = False
             return Decision(severity, Reason("unsent_in_maintenance"))
@@ -199,7 +201,7 @@ class Gate:
     ) -> None:
         """Continues where an earlier process ended. What this process already knows is kept.
 
-        `alerts` are those logged after `since`, oldest first. `statuses` are the last ones of the earlier process.
+        `alerts` were logged after `since`, and are oldest first. `statuses` are what the earlier process recorded last.
         """
         alerts_by_subject: dict[tuple[str, str], list[Alert]] = {}
         for alert in alerts:

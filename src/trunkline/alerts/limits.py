@@ -1,6 +1,6 @@
 """How much text each service accepts, counted as the service counts it.
 
-Apprise declares limits, in characters. This module corrects those that are too high or counted in bytes.
+Apprise declares limits in characters. This module corrects the limits that are too high, or that count bytes.
 """
 
 from __future__ import annotations
@@ -41,7 +41,10 @@ _GSM_EXTENSION = frozenset("^{}\\[~]|€")
 
 
 def sms_size(text: str) -> int:
-    """Size relative to the 160 characters of an SMS. Outside the GSM alphabet it has only 70, so each counts 160/70."""
+    """The size of a text, where one SMS holds 160.
+
+    If the text has a character outside the GSM alphabet, an SMS holds only 70 characters, so each counts 160/70.
+    """
     if _GSM.issuperset(text):
         return len(text)
     if all(letter in _GSM or letter in _GSM_EXTENSION for letter in text):
@@ -79,7 +82,7 @@ _JOINED_SMS: Mapping[str, int] = {
     "Twilio": 1600,
     "Vonage": 1600,
 }
-"""SMS services that split a longer text, which the phone joins again."""
+"""SMS services that split a longer text, which the phone joins again. The value is the maximum length of the text."""
 
 _LOWER: Mapping[str, tuple[int, Size]] = {
     "Bark": (3_000, utf8_bytes),
@@ -103,8 +106,8 @@ _LOWER: Mapping[str, tuple[int, Size]] = {
 def limit_of(plugin: NotifyBase) -> TextLimit:
     """The limit of the service behind this URL.
 
-    With `?overflow=` in the URL, which asks Apprise to truncate or split, the declared limit applies, such as one SMS.
-    As the text always fits, it is never split.
+    `?overflow=` in the URL asks Apprise to truncate or split long texts. Then the limit that Apprise declares applies,
+    such as one SMS. The text is written to fit that limit, so Apprise never has to split it.
     """
     name = type(plugin).__name__.removeprefix("Notify")
     title = max(0, plugin.title_maxlen or 0)

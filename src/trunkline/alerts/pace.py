@@ -1,7 +1,7 @@
 """Limits how often a channel gets a message.
 
 Robots of DingTalk and WeCom accept 20 messages a minute, and DingTalk blocks one that exceeds this for ten minutes.
-A minute has at most 60 / INTERVAL + CRITICAL_BURST = 18 messages, which leaves room for tests.
+So a channel gets at most 60 / INTERVAL + CRITICAL_BURST = 18 messages a minute, which leaves room for test messages.
 """
 
 from __future__ import annotations

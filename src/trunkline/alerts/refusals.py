@@ -47,6 +47,9 @@ _NOT_ERROR_CODES = ("0", "200", "ok", "success", "none", "false", "true")
 _CODE = re.compile(r"[A-Za-z0-9][A-Za-z0-9_.:-]{0,39}")
 """A short code. Nothing else of a response is shown, because a sentence might repeat secrets."""
 
+_MIN_SECRET_LENGTH = 8
+"""A code of at least this length that also occurs in the URL may be a secret."""
+
 
 def refusal_of(service: str, responses: Iterable[requests.Response], url: str) -> str | None:
     """Why the service rejected a message that Apprise considers sent; None if it did not."""
@@ -74,7 +77,7 @@ def reason_of(service: str, responses: Iterable[requests.Response], url: str) ->
 def _refused(code: Any, url: str) -> str:
     text = str(code)
     is_number_or_text = isinstance(code, int | str) and not isinstance(code, bool)
-    may_be_secret = len(text) > 7 and text in url
+    may_be_secret = len(text) >= _MIN_SECRET_LENGTH and text in url
     if is_number_or_text and not may_be_secret and _CODE.fullmatch(text):
         return f"the service rejected it with code {text}"
     return "the service rejected it"

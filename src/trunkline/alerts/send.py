@@ -163,7 +163,7 @@ _ERROR_TEXTS: tuple[tuple[type[BaseException], str], ...] = (
 
 
 def _causes(error: BaseException) -> Iterator[BaseException]:
-    """The error and its causes, the original one first: libraries wrap them."""
+    """The error and its causes, beginning with the innermost cause, because libraries wrap errors in vaguer ones."""
     chain: list[BaseException] = []
     while error not in chain:
         chain.append(error)

@@ -28,7 +28,7 @@ _WITH_LINE_NAMES = Language(ENGLISH.templates, {**ENGLISH.shown, "line": _line_n
 
 @dataclass(frozen=True, slots=True)
 class Alert:
-    """A change of status or a problem `at` that time (seconds since the epoch), to be sent to these contact groups.
+    """A change of status or a problem, to be sent to the contact groups `groups`. `at` is in seconds since the epoch.
 
     `number` is its number in the alert log. `kind` and `key` name what changed, such as pool Mobile.
     `reasons` has title and body as data; it is None in entries that earlier releases logged. See LoggedAlert for
@@ -76,7 +76,7 @@ class Alert:
 
 
 MAX_TITLE = 240
-"""Characters of a title, and of a line for one alert, whatever the service accepts."""
+"""Maximum number of characters of a title, and of an alert's line in a list, even if the service accepts more."""
 
 MIN_BODY = 24
 """Characters that a body must have room for; otherwise only the title is sent."""
@@ -91,9 +91,12 @@ _RANK = {
 }
 _OUTDATED_RANK = 4
 _NODE_EVENTS = frozenset({Event.NODE_PROBLEM, Event.NODE_RECOVERED})
-"""A node may have several problems at once, so none of these replaces an earlier one."""
+"""A node may have several problems at once, so an alert with one of these events does not outdate an earlier alert."""
 
 PREFIX_LENGTH = len("trunkline: ")
+
+TITLE_END_LENGTH = 22
+"""Maximum number of characters that a shortened title keeps of its end."""
 
 Write = Callable[[TextLimit], Message]
 """Writes the message for a service with that text limit."""
@@ -231,7 +234,7 @@ def _without_middle(title: str, fits: Fits) -> str:
 
     if fits(title):
         return title
-    end_length = min(22, len(title) // 2)
+    end_length = min(TITLE_END_LENGTH, len(title) // 2)
     while end_length and not fits(shortened(PREFIX_LENGTH)):
         end_length -= 1
     start_length = _largest_fitting(len(title) - end_length, lambda length: fits(shortened(length)))
@@ -239,7 +242,7 @@ def _without_middle(title: str, fits: Fits) -> str:
 
 
 def _largest_fitting(limit: int, fits: Callable[[int], bool]) -> int:
-    """The greatest number up to `limit` that fits, if all smaller numbers fit too; 0 if none does."""
+    """The greatest number up to `limit` that fits; 0 if none does. Assumes that all smaller numbers fit too."""
     return bisect_left(range(1, limit + 1), True, key=lambda number: not fits(number))
 
 
@@ -251,5 +254,6 @@ def _severity_and_time(alert: Alert) -> str:
 
 def _local_time(zone: ZoneInfo | None, at: float) -> str:
     local = datetime.fromtimestamp(at, UTC).astimezone(zone)
-    offset = local.isoformat(timespec="seconds")[len("2026-01-02T11:04:05") :].removeprefix("+00:00")
+    offset = local.isoformat(timespec="seconds")[len("2026-01-02T11:04:05") :]
+    offset = offset.removeprefix("+00:00")  # UTC itself is written without an offset
     return f"{local:%Y-%m-%d %H:%M:%S} UTC{offset}"
