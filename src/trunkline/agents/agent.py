@@ -39,7 +39,7 @@ REQUEST_TIMEOUT = 5.0
 """Seconds that the node may take for any other request."""
 
 REPORT_INTERVAL = 0.1
-"""Seconds between two messages with reports. The reports of that time are sent together."""
+"""Seconds between two messages with reports. All reports that arise in between are sent together."""
 
 RETRY_DELAY = 1.0
 """Seconds between attempts while the node cannot be reached."""
@@ -95,7 +95,7 @@ class Agent:
         self._location = location
         self._nodes = deque(nodes)
         self._scheduler = CheckScheduler(prober, location, self._put, at_once=checks_at_once)
-        self._etag = ""  # of the assignments in use
+        self._etag = ""  # identifies the assignments in use
 
     async def run(self) -> None:
         """Runs until cancelled, and waits while no node can be reached.
@@ -176,7 +176,7 @@ class Agent:
 class Outbox:
     """The latest report on each assigned task, for one node.
 
-    `due` is set while the node has not received them all. `with_reasons` says that the node accepts reasons in reports.
+    `due` is set while there are unsent reports. `with_reasons` says that the node accepts reasons in reports.
     """
 
     def __init__(self) -> None:
