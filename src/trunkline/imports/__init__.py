@@ -42,7 +42,7 @@ def sniff(path: Path) -> Format:
             return format
     if not head:
         raise LayerRefused(path.name, "it is empty")
-    if not tail or is_packed(head):  # only gzip files have no tail
+    if not tail or is_packed(head):  # `sample` returns no tail for gzip files
         raise LayerRefused(path.name, "it is an archive or a compressed file", "unpack it and import the file in it")
     known = "; ".join(f"{format.name}: {format.title}" for format in formats().values())
     remedy = f"name its format (--format), or import one of these: {known}"
@@ -50,7 +50,7 @@ def sniff(path: Path) -> Format:
 
 
 def open_rows(path: Path, format: Format, options: ImportOptions, progress: Progress) -> Iterator[Row]:
-    """The rows of a file in their order, without those that have no facts.
+    """The rows of a file that have facts, in their order.
 
     Raises LayerRefused for a damaged file, another format, more than MAX_ROWS rows, and a file without facts.
     Errors may occur after some rows were returned.

@@ -1,4 +1,4 @@
-"""Plain lists of networks, all of one line or each with a line code."""
+"""Plain lists of networks. All networks belong to one line, or each has its own line code."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ from trunkline.lines.catalogue import (
 from trunkline.lines.layer import NO_FACTS, Facts, Row
 
 _IN_NETWORK = re.compile(r"\d|::")
-"""Every network has a match, and the header of a table, such as `network,line`, has none."""
+"""Occurs in every network, but not in the header of a table, such as `network,line`."""
 _LIKE_NETWORK = re.compile(r"\d\.\d+\.\d|[0-9a-fA-F]:.*:|::")
 _MASK = re.compile(r"(255|0)(\.\d{1,3}){3}")
 _MORE_THAN_ADDRESS = re.compile("[/-]")
@@ -45,8 +45,7 @@ _FLAGS = ("1", "yes", "on", "true")
 
 
 def read_cidr(path: Path, options: ImportOptions, progress: Progress) -> Iterator[Row]:
-    """Reads prefixes, addresses and ranges `first-last`; `#` begins a comment. A line code after a network applies to
-    it."""
+    """Reads prefixes, addresses and ranges `first-last`, each with an optional line code. `#` begins a comment."""
     try:
         default = facts_of_line(options.line) if options.line else NO_FACTS
     except ValueError as error:
@@ -70,7 +69,7 @@ def looks_like_cidr(head: bytes, tail: bytes) -> bool:
         words = _with_line_last(ListSyntax().words(line))
     except ValueError:  # an excluded network, which `read_cidr` reports
         return True
-    if len(words) == 2 or (words and find_line(words[-1])):  # tables of countries have other codes
+    if len(words) == 2 or (words and find_line(words[-1])):  # a second word may be another code, such as a country's
         words.pop()
     if not words or not is_network(words[0]):
         return False
@@ -78,7 +77,7 @@ def looks_like_cidr(head: bytes, tail: bytes) -> bool:
 
 
 def _with_line_last(words: list[str]) -> list[str]:
-    """Moves the line code to the end: in some tables it stands before its networks."""
+    """Moves the line code to the end: in some tables it comes before its networks."""
     if len(words) < 2:
         return words
     first, *others = words
@@ -95,7 +94,10 @@ def _header(path: Path) -> str | None:
 
 
 def _is_prefix(words: list[str], length: str) -> bool:
-    """Whether an address and the number after it are a network: without host bits, because the number can be a flag."""
+    """Whether the number after a single address is its prefix length.
+
+    The number can also be a flag, so it counts as a length only if the network has no host bits set.
+    """
     try:
         parse_network(f"{words[0]}/{length}")
     except ValueError:
@@ -114,7 +116,7 @@ class _Rows:
         self._range_count = 0
 
     def of_line(self, line: str) -> list[Row]:
-        """The networks in a line, with what the line says about them."""
+        """The rows for one line of the file: its networks, with the facts of their line code."""
         words = _with_line_last(self._syntax.words(line))
         if not words:
             return []
@@ -156,12 +158,15 @@ class _Rows:
         return [self._network(word) for word in words]
 
     def _first_and_last(self, first: str, last: str) -> tuple[int, int, int]:
-        """Two addresses in a row can be the ends of a range, or two servers. They are a range if it consists of whole
-        networks, or if another row had one."""
+        """The range between two addresses in one row.
+
+        The addresses could also be two servers. They count as a range if it consists of whole networks (/24, or /64
+        for IPv6), or if an earlier row had a range.
+        """
         bits, low, high = parse_range(first, last)
         host_bits = 8 if bits == 32 else 64
         host_mask = (1 << host_bits) - 1
-        is_whole_networks = low & host_mask == 0 and high & host_mask == host_mask
+        is_whole_networks = (low & host_mask) == 0 and (high & host_mask) == host_mask
         if high - low > 1 and not self._range_count and not is_whole_networks:
             raise ValueError("write first-last if this is a range, or else each address in a row of its own")
         self._range_count += 1
@@ -187,7 +192,7 @@ def facts_of_line(code: str) -> Facts:
     """The facts that a line stands for, by code or alias: cn_telecom_guangdong is China Telecom, Guangdong, China.
 
     Raises ValueError with a remedy for unknown lines, for `default`, and for lines that combine provinces or countries
-    (cn_telecom_huanan, os_asia), because a network is in one of these.
+    (cn_telecom_huanan, os_asia), because a network is in a single province or country.
     """
     facts = _facts_by_line().get(canonical(code))
     if facts:
@@ -230,10 +235,10 @@ def _facts_by_line() -> Mapping[str, Facts]:
     return facts
 
 
-_SEPARATORS = re.compile(r"""[\s,;|"'{}=\u3001\u3002]+""")
-_COMMENT = re.compile(r"#|//|^\s*```|^\s*;|^\s*!(?!.*\d[.:])")
+_SEPARATORS = re.compile(r"""[\s,;|"'{}=\u3001\u3002]+""")  # the escapes are the Chinese comma and full stop
+_COMMENT = re.compile(r"#|//|^\s*```|^\s*;|^\s*!(?!.*\d[.:])")  # a ! before an address excludes it, and is no comment
 _BLOCK_COMMENT = re.compile(r"/\*.*?\*/")
-_RANGE_DASH = re.compile(r"(?<=\S)\s+-\s+|\s*[~\u2013\u2014]\s*")
+_RANGE_DASH = re.compile(r"(?<=\S)\s+-\s+|\s*[~\u2013\u2014]\s*")  # " - ", a tilde, an en dash or an em dash
 _BULLET = re.compile(r"^\s*-\s+")
 _NETWORK = re.compile(r"[0-9a-fA-F]*[.:][0-9a-fA-F.:/-]*")
 
@@ -254,7 +259,7 @@ _STATEMENTS = {
     *("object-group", "network-object", "network", "remark"),
     *("ip-cidr", "ip-cidr6", "payload:"),  # rules of proxies
 }
-"""First words of lines in which other words stand before and after the networks."""
+"""The first words of statements. Of a line that begins with one, only the networks are used."""
 
 _EXCLUDING = {
     *("deny", "drop", "reject", "del", "delete", "destroy"),  # actions
@@ -298,7 +303,7 @@ class ListSyntax:
         self._list_with_networks = current
 
     def _without_blocks(self, line: str) -> str:
-        """The line without comments between /* and */, which may have begun in an earlier one."""
+        """The line without comments between /* and */. A comment may have begun in an earlier line."""
         if self._in_comment:
             _, end, line = line.partition("*/")
             self._in_comment = not end
@@ -323,7 +328,10 @@ def _words(text: str) -> list[str]:
 
 
 def _words_of_statement(words: list[str]) -> list[str]:
-    """Only the networks, if the first word begins a statement; the number of an entry may stand before it."""
+    """Only the networks if the words are a statement; otherwise all words.
+
+    A statement begins with a keyword, or with the number of an entry and then a keyword.
+    """
     if not words:
         return []
     lower = [word.lower() for word in words]

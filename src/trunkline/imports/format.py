@@ -27,11 +27,11 @@ class ImportOptions:
 
 @dataclass(frozen=True, slots=True)
 class Format:
-    """`name` is used in options, `title` is a short description.
+    """A file format. `name` is used in options, and `title` is a short description.
 
-    `looks_like` detects the format from the first and the last 64 KiB; for a text compressed by gzip, from the first 64
-    KiB of the text. `read` returns the rows; it raises LayerRefused for invalid content and OSError if the file cannot
-    be read. `built_at` returns the date of the data in seconds since the epoch, 0 if it is unknown.
+    `looks_like` detects the format from the first and the last 64 KiB. For a gzip file it gets only the first 64 KiB,
+    after decompression. `read` returns the rows; it raises LayerRefused for invalid content and OSError if the file
+    cannot be read. `built_at` returns the date of the data in seconds since the epoch, 0 if it is unknown.
     """
 
     name: str

@@ -3,7 +3,7 @@
     header          little endian: u16 version, u16 policy, u32 made at, u32 first entry, u32 last entry, u16 4 or 6 …
     vector index    256 × 256 × 8 bytes, for lookups; not used here
     texts           UTF-8
-    entries         first, last (u32; 16 bytes big endian for IPv6), u16 length of the text, u32 where it is
+    entries         first and last address (u32; 16 bytes big endian for IPv6), u16 text length, u32 text offset
 
 Version 2 is IPv4; version 3 says in its header which family it is.
 
@@ -30,7 +30,7 @@ from trunkline.lines.layer import Facts, Row, merge_adjacent
 
 _HEADER = struct.Struct("<HHIIIHH")
 _TEXTS_OFFSET = 256 + 256 * 256 * 8
-"""Offset of the first text."""
+"""Offset of the first text: it follows the header and the vector index."""
 
 _ENTRIES = {32: struct.Struct("<IIHI"), 128: struct.Struct("<16s16sHI")}
 _MAX_TEXT_BYTES = 2048
@@ -82,11 +82,11 @@ def _rows(content: mmap, progress: Progress) -> Iterator[Row]:
     if (end - begin) // _ENTRIES[bits].size > MAX_ROWS:
         raise ValueError(f"more than {MAX_ROWS:,} rows")
     facts_at = lru_cache(maxsize=1 << 17)(partial(_facts_at, content))
-    after = 0
+    lowest_allowed = 0
     for first, last, length, offset in _ranges(content, bits, begin, end, progress):
-        if not after <= first <= last:
+        if not lowest_allowed <= first <= last:
             raise ValueError("its addresses are not in ascending order")
-        after = last + 1
+        lowest_allowed = last + 1
         yield bits, first, last, facts_at(offset, length)
 
 
@@ -136,11 +136,11 @@ def _split(fields: list[str]) -> tuple[str, str, str, str]:
         return country, "", second, fourth
     if code := _code(country, fifth):  # the layout since 2026
         return country, code, second, fourth
-    return country, "", third, fifth
+    return country, "", third, fifth  # the layout until 2024
 
 
 def _code(country: str, last: str) -> str:
-    """The last field if it is the country code. It can also be an owner with two letters, such as BT in Britain."""
+    """The last field if it is the country code; otherwise "". It could be an owner with two letters, such as BT."""
     code = country_code(last) if len(last) == 2 and last.isascii() else ""
     code_of_name = country_code(country)
     is_separate_region = code_of_name == "CN" and code in SEPARATE_REGIONS

@@ -10,7 +10,7 @@ from trunkline.lines.layer import Facts, Row
 
 
 def _row(text: str) -> Row | None:
-    """Rows can be in any order. AS number 0 means that nobody announces the network; such rows are skipped."""
+    """Parses a row; None if its AS number is 0, which means that the network is not announced. Rows need no order."""
     bits, first, last, rest = _parts(text)
     facts = _facts(rest)
     return (bits, first, last, facts) if facts else None
@@ -28,7 +28,7 @@ def _parts(text: str) -> tuple[int, int, int, str]:
 @lru_cache(maxsize=1 << 18)
 def _facts(rest: str) -> Facts | None:
     asn, country, _name = rest.split("\t", 2)
-    is_announced = asn.strip("0 ")
+    is_announced = asn.strip("0 ") != ""
     return network_facts(asn, "", country_code(country)) if is_announced else None
 
 

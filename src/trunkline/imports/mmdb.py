@@ -5,9 +5,13 @@
     country.iso_code  subdivisions    GeoLite2 and GeoIP2 Country, City; DB-IP
     country_code  state1              ip-location-db; IPinfo Lite
 
-Other fields are ignored. The library decodes the records, but iterating with it is slow. So the search tree is read
-here (https://maxmind.github.io/MaxMind-DB/). A node has two records, for the next address bit 0 and 1. A record below
-the number of nodes is the index of another node, equal to it means no data, and above it is an offset of data.
+Other fields are ignored. The library maxminddb decodes the records, but iterating with it is slow. So this module reads
+the search tree itself (https://maxmind.github.io/MaxMind-DB/). A node of the tree has two records: one for addresses
+whose next bit is 0, and one for 1. What a record means depends on how it compares with the number of nodes:
+
+    lower     the index of another node
+    equal     no data
+    higher    an offset of data
 """
 
 from __future__ import annotations
@@ -34,8 +38,10 @@ _METADATA_MARK = b"\xab\xcd\xefMaxMind.com"
 """Marks the beginning of the metadata, near the end of the file."""
 
 _MAX_RECORDS = 1_000_000
+"""Maximum number of records in a file."""
+
 _MAX_VALUES = 1_000
-"""Limits for the records of a file, and for the values in one of them."""
+"""Maximum number of values in a record."""
 
 
 def read_mmdb(path: Path, options: ImportOptions, progress: Progress) -> Iterator[Row]:
@@ -72,7 +78,7 @@ def _tree(path: Path, content: mmap) -> Tree:
 class _Records:
     """The records of a file. Each is decoded once, even if many networks refer to it.
 
-    `unused_fields` has the field names of a record as long as no record had facts.
+    Until a record has facts, `unused_fields` has the field names of the last record, for the error message.
     """
 
     def __init__(self, tree: Tree, *, cities: bool) -> None:
@@ -185,7 +191,7 @@ class Tree:
     @property
     def size(self) -> int:
         """The size of the tree in bytes."""
-        return self.nodes * self.record_size // 4
+        return self.nodes * self.record_size // 4  # two records a node, eight bits a byte
 
 
 def leaves(tree: Tree, progress: Progress) -> Iterator[tuple[int, int, int, int]]:
@@ -195,11 +201,11 @@ def leaves(tree: Tree, progress: Progress) -> Iterator[tuple[int, int, int, int]
     """
     content = tree.content
     nodes = tree.nodes
-    node_size = tree.record_size // 4
+    node_size = tree.record_size // 4  # in bytes: two records, eight bits a byte
     split = _SPLIT[tree.record_size]
     record_to_offset = tree.size - nodes
     visited = 0
-    pending = [(0, 0, tree.bits)]  # (record, first address, number of host bits), the next one last
+    pending = [(0, 0, tree.bits)]  # a stack of (record, first address, number of host bits)
     while pending:
         record, first, host_bits = pending.pop()
         if (first, host_bits) in _IPV4_ALIASES:
@@ -214,7 +220,7 @@ def leaves(tree: Tree, progress: Progress) -> Iterator[tuple[int, int, int, int]
             host_bits -= 1
             left, right = split(int.from_bytes(content[offset : offset + node_size], "big"))
             if right != nodes:
-                pending.append((right, first | 1 << host_bits, host_bits))
+                pending.append((right, first | (1 << host_bits), host_bits))
             if left != nodes:
                 pending.append((left, first, host_bits))
         else:

@@ -18,8 +18,10 @@ _CHINA = {"iso": "CN", "name": "China", "zh": "中国"}
 def network_facts(asn: str, owner: str, country: str) -> Facts | None:
     """The facts for an AS number ("4134", "AS4134"; "" or "0": none), an owner's name and a country.
 
-    The curated list takes precedence over the name (`owner_facts`). A network with an AS number that neither of them
-    knows as a carrier has NO_CARRIER. Returns None if there are no facts; raises ValueError for an invalid AS number.
+    The curated list of AS numbers takes precedence over the owner's name (`owner_facts`). If a network has an AS
+    number, but neither source names a carrier, its carrier is NO_CARRIER.
+
+    Returns None if there are no facts. Raises ValueError for an invalid AS number.
     """
     number = _parse_asn(asn)
     listed = listed_networks().get(number)
@@ -34,8 +36,8 @@ def network_facts(asn: str, owner: str, country: str) -> Facts | None:
 def owner_facts(owner: str, country: str) -> Facts:
     """The carrier or cloud vendor with this name in mainland China; NO_FACTS for other countries.
 
-    Without the country CMPak, CenturyLink and 中华电信 would match too. And nine tenths of the networks abroad that
-    ip2region assigns to Alibaba belong to others.
+    Otherwise foreign carriers with similar names would match too, such as CMPak, CenturyLink and 中华电信. And nine
+    tenths of the networks abroad that ip2region assigns to Alibaba belong to others.
     """
     if country != "CN":
         return NO_FACTS
@@ -52,7 +54,7 @@ def _parse_asn(asn: str) -> str:
     if not number:
         return ""
     is_digits = number.isascii() and number.isdecimal() and len(number) <= 10
-    if not is_digits or int(number) >= 1 << 32:
+    if not is_digits or int(number) >= 1 << 32:  # AS numbers have 32 bits, so at most 10 digits
         raise ValueError("not an AS number")
     return number
 

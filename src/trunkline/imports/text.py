@@ -1,4 +1,4 @@
-"""Reads text files with IP address data line by line, also compressed by gzip, and reports errors with line numbers.
+"""Reads text files with IP address data line by line, and reports errors with line numbers. Supports gzip.
 
 The encoding is detected as in `documents/reading/decode.py`, but one line at a time, because a file can have gigabytes.
 Addresses and networks have fast parsers of their own, because a file can have millions of them.
@@ -35,6 +35,9 @@ MAX_SIZE = 4 << 30
 MAX_LINES = 2 * MAX_ROWS
 """Limit for all lines, including comments and empty ones."""
 
+_MAX_QUOTED_LENGTH = 60
+"""Maximum number of characters of a file that a message quotes."""
+
 _GZIP_MAGIC = b"\x1f\x8b"
 
 _PROGRESS_STEP = 1 << 16
@@ -60,8 +63,7 @@ def text_format(name: str, title: str, read_row: Callable[[str], Row | None], is
 
 
 def sample(path: Path) -> tuple[bytes, bytes]:
-    """The first and the last 64 KiB of a file; for gzip files the first 64 KiB after decompression, and no last
-    ones."""
+    """The first and the last 64 KiB of a file. For a gzip file, the first part is decompressed and the last empty."""
     try:
         with _opened(path) as (file, content):
             head = content.read(FORMAT_SAMPLE_BYTES)
@@ -83,8 +85,10 @@ def first_line(head: bytes, is_data: Callable[[str], object] = bool) -> str:
 
 
 def read_lines(path: Path, progress: Progress, read_line: Callable[[str], T | None]) -> Iterator[T]:
-    """The results of `read_line` for all lines, without empty ones. A ValueError becomes a LayerRefused that shows the
-    line."""
+    """The result of `read_line` for each line; empty results are skipped.
+
+    A ValueError becomes a LayerRefused that shows the line.
+    """
     for number, line in _numbered(path, progress):
         try:
             row = read_line(line)
@@ -97,8 +101,8 @@ def read_lines(path: Path, progress: Progress, read_line: Callable[[str], T | No
 def printable(text: str) -> str:
     """Text of a file for a message: short, and with printable characters only."""
     short = text.strip()
-    if len(short) > 60:
-        short = short[:59] + "…"
+    if len(short) > _MAX_QUOTED_LENGTH:
+        short = short[: _MAX_QUOTED_LENGTH - 1] + "…"
     return "".join(character if character.isprintable() else "�" for character in short)
 
 
@@ -160,7 +164,7 @@ def _reason(error: Exception) -> str:
     return str(error)
 
 
-_IPV4_MAPPED = 0xFFFF << 32
+_IPV4_MAPPED = 0xFFFF << 32  # the first address of ::ffff:0:0/96
 _V4_LAST = (1 << 32) - 1
 
 
@@ -204,9 +208,9 @@ def parse_masked(address: str, mask: str) -> tuple[int, int, int]:
     """(bits, first, last) of an IPv4 network with a netmask 255.255.255.0 or a wildcard mask 0.0.0.255."""
     bits, first = parse_address(address)
     mask_bits, mask_number = parse_address(mask)
-    is_wildcard = mask_number < 1 << 31
+    is_wildcard = mask_number < 1 << 31  # the highest bit is not set
     host_mask = mask_number if is_wildcard else mask_number ^ _V4_LAST
-    has_gaps = host_mask & (host_mask + 1)
+    has_gaps = host_mask & (host_mask + 1)  # zero only if all set bits are the lowest ones
     if bits != 32 or mask_bits != 32 or has_gaps:
         raise ValueError(f"{mask} is not a valid IPv4 netmask")
     return 32, first & ~host_mask, first | host_mask
@@ -225,7 +229,7 @@ def parse_numbers(first_text: str, last_text: str) -> tuple[int, int, int]:
     """(bits, first, last) of addresses written as integers; numbers below 2**32 are IPv4."""
     if not (_is_digits(first_text) and _is_digits(last_text)):
         raise ValueError("not a pair of IP addresses")
-    if max(len(first_text), len(last_text)) > 39:
+    if max(len(first_text), len(last_text)) > 39:  # the digits of the highest IPv6 address
         raise ValueError("not an IP address: the number is too large")
     first = int(first_text)
     last = int(last_text)
