@@ -79,7 +79,7 @@ class Folder:
         """When a table was chosen last, in seconds since the epoch; 0 if none ever was."""
         try:
             modified = (self.path / "in_use.json").stat().st_mtime
-            return round(modified, 3)  # as exact as it can be set
+            return round(modified, 3)  # the time can be set only to a millisecond
         except OSError:
             return 0.0
 
@@ -137,18 +137,18 @@ class Folder:
     def keeping_all(self, current: int, previous: int | None = None) -> InUse:
         """A record that uses `current` and keeps all other generations.
 
-        `previous` is kept too, so that a later job does not delete it.
+        `previous` is listed in `kept` too, so that a later job does not delete it.
         """
         others = self._numbers() - {current}
         return InUse(current, previous, kept=tuple(sorted(others)))
 
     def without_deleted(self, numbers: InUse) -> InUse:
-        """Removes kept generations that an operator has deleted."""
+        """The record without the kept generations that an operator has deleted."""
         remaining = self._numbers().intersection(numbers.kept)
         return replace(numbers, kept=tuple(sorted(remaining)))
 
     def newest(self) -> int | None:
-        """The newest complete generation; other damage is found when it is read."""
+        """The newest generation that was written completely. Other damage is detected only when it is read."""
         for number in sorted(self._numbers(), reverse=True):
             with suppress(LineTableUnreadable):
                 read_info(self.of(number))

@@ -95,8 +95,11 @@ def write_generation(
 
 
 def stack(imported: Sequence[Layer]) -> tuple[Layer, ...]:
-    """All layers, the lowest first. An imported layer with the name of an embedded one replaces it. Others are above
-    the embedded ones, the newest on top, and below special-purpose networks."""
+    """All layers, the lowest first.
+
+    An imported layer with the name of an embedded layer replaces that layer. Other imported layers lie above the
+    embedded ones, the newest on top. The layer of special-purpose networks is always the highest.
+    """
     by_name = {layer.name: layer for layer in imported}
     bottom = [by_name.pop(layer.name, layer) for layer in embedded_layers() if layer.name != SPECIAL]
     additional = [layer for layer in imported if layer.name in by_name]

@@ -30,9 +30,9 @@ EXIT_NO_RESULT = os.EX_IOERR
 class JobRequest:
     """What to do with the line table.
 
-    - `import` adds the layer `name`, read from the file `path`. `file` is the name that the user gave it, `sha256` its
-      hash, `format` its format ("": detected), `line` the line of a plain list of networks, and `only` the fields to
-      take from it (none: all).
+    - `import` adds the layer `name`, read from the file `path`. `file` is the name that the user gave the file, and
+      `sha256` its hash. `format` is detected if it is empty. `line` is the line of a plain list of networks. `only`
+      lists the fields to import; empty means all.
     - `remove` removes the layer `name`.
     - `compose` builds the table again from the same layers.
     - `diff` compares the tables `old` and `new`: embedded, current or previous.
@@ -69,7 +69,7 @@ class JobResult:
     """The result of a job.
 
     `generation` is the number of the new table, if there is one that may be used. `violations` say why the guards
-    refuse it, `notices` are worth knowing but refuse nothing. `format` is the detected format of the file, `rows` its
+    refuse the table; `notices` are only information. `format` is the detected format of the file, and `rows` its
     number of rows. `error` says why the job could not be done. `waits` is true if other nodes use the table first.
     """
 
@@ -91,7 +91,10 @@ RESULT_JSON: TypeAdapter[JobResult] = TypeAdapter(JobResult)
 
 @dataclass(frozen=True, slots=True)
 class Job:
-    """A job and its state: `refused` by the guards, or `failed` with an `error`. Times are seconds since the epoch."""
+    """A job and its state. Times are seconds since the epoch.
+
+    The state `refused` means that the guards refused the table. With `failed`, `error` has the cause.
+    """
 
     id: str
     request: JobRequest

@@ -1,8 +1,8 @@
 """The line table in use, stored in the node's state folder, and the jobs that replace it.
 
 A line table has the carrier, region or cloud of each network. It consists of layers: the embedded table, which is part
-of trunkline, and above it the files that operators imported. Each table has a number; a new one never replaces the
-files of another one.
+of trunkline, and above it the files that operators imported. Each table has a number, and a new table never overwrites
+the files of another.
 """
 
 from __future__ import annotations
@@ -121,13 +121,13 @@ class LineTables:
         return await asyncio.to_thread(self._load, number)
 
     def use(self, chosen: LoadedTable) -> None:
-        """Makes this table the current one, on disk too. The current one becomes the previous one."""
+        """Makes `chosen` the current table, on disk too. The table that was current becomes the previous table."""
         still_kept = tuple(number for number in self._in_use.kept if number != chosen.number)
         numbers = InUse(chosen.number, self.current.number, still_kept)
         self._folder.use(numbers)
         self._in_use = numbers
         self.current = chosen
-        self._since = self._folder.in_use_since  # after `current`, because readers of both read the time first
+        self._since = self._folder.in_use_since  # set after `current`, because readers read the time before the table
         self._save_waiting(None)
 
     @property
@@ -146,7 +146,7 @@ class LineTables:
         return self.waiting.since if self.waiting else self._since
 
     def set_waiting(self, chosen: LoadedTable, since: float) -> None:
-        """Keeps a table until other nodes use it, in place of any that waits already."""
+        """Keeps a table until other nodes use it. It replaces a table that is already waiting."""
         self._save_waiting(WaitingTable(chosen.number, since))
         self._folder.delete_unused()
 
@@ -206,9 +206,10 @@ class LineTables:
         return LoadedTable(number, read_table(folder), read_info(folder))
 
     def _load_current(self) -> tuple[LoadedTable, InUse]:
-        """The table in use. If it cannot be read: the previous one, and then the embedded one.
+        """The table in use. If it cannot be read, the previous table is tried, and then the embedded table.
 
-        An older table answers some clients from another line, which is better than no answer. Nothing is deleted then.
+        An older table gives some clients the answer of another line, which is better than no answer. After such a
+        fallback, no table is deleted.
         """
         for numbers in self._candidates():
             try:
@@ -268,7 +269,8 @@ async def _run_worker(folder: Path, job_folder: Path, on_progress: Callable[[Pro
             if process.returncode is None:
                 process.kill()
                 await process.wait()
-    return code, (job_folder / "stderr").read_text("utf-8", "replace")[-2000:]
+    stderr_text = (job_folder / "stderr").read_text("utf-8", "replace")
+    return code, stderr_text[-2000:]
 
 
 def _failure(code: int, stderr: str) -> str:

@@ -80,7 +80,10 @@ def _run_or_explain(request: JobRequest, folder: Folder, job_folder: Path) -> Jo
 
 
 def _end_with_the_node() -> None:
-    """Ends this process by SIGIO when the node ends: the node that replaces it writes to the same folder."""
+    """Makes SIGIO end this process when the node ends and so closes standard input.
+
+    A worker must not outlive its node, because the next node writes to the same folder.
+    """
     fcntl(sys.stdin, F_SETOWN, os.getpid())
     fcntl(sys.stdin, F_SETFL, fcntl(sys.stdin, F_GETFL) | os.O_ASYNC)
     closed, _, _ = select([sys.stdin], [], [], 0)
@@ -124,8 +127,8 @@ def _with_newest_provinces(imported: tuple[Layer, ...]) -> tuple[Layer, ...]:
 def _build_table(request: JobRequest, folder: Folder, imported: Sequence[Layer]) -> JobResult:
     """Builds the table with these imported layers, and compares it with the current one.
 
-    An additional layer may change small carriers, because databases differ about them. A layer that replaces an
-    embedded one may not.
+    The guards let an additional layer change small carriers, because databases disagree about them. They do not allow
+    this for a layer that replaces an embedded layer.
     """
     _report("composing")
     layers = generation.stack(imported)
@@ -158,7 +161,7 @@ def _build_table(request: JobRequest, folder: Folder, imported: Sequence[Layer])
 
 
 def _is_unchanged(table: LineTable, imported: Sequence[Layer], current: LineTable, folder: Folder) -> bool:
-    """Whether the new table equals the current one. Importing a file twice must not replace the table to go back to."""
+    """Whether the new table equals the current one. Importing a file twice must not replace the rollback table."""
     if separate_private(table) != current or tuple(imported) != _imported_layers(folder):
         return False
     number = folder.in_use().current
