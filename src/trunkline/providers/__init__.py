@@ -2,7 +2,7 @@
 
 export        the files of an export
 conversion    collects names, servers and decisions, and writes the objects
-by_line       records that belong to a line, as several providers have them
+by_line       records that belong to a line, which several providers have
 """
 
 from __future__ import annotations

@@ -30,7 +30,7 @@ MONITOR_NUMBERS = {"Interval": "interval", "EvaluationCount": "evaluation_count"
 PING_FIELDS = {"packetNum": "packets", "packetLossRate": "loss_rate"}
 HTTP_FIELDS = {"host": "host", "path": "path", "code": "status_threshold", "followRedirect": "follow_redirects"}
 EXTENDED_FIELDS = {"ping": PING_FIELDS, "tcp": {}, "https": {**HTTP_FIELDS, "sni": "sni"}}
-"""The fields in a template's `ExtendInfo` with their names in trunkline, by protocol. Others have those of HTTP."""
+"""By protocol, the fields in a template's `ExtendInfo` with their names in trunkline. The default is HTTP_FIELDS."""
 
 
 class Responses:
@@ -81,7 +81,7 @@ class Responses:
 
 
 class _Names:
-    """A unique name for each object, by its id. Their own names may be used twice."""
+    """A unique name for each object, by its id. In the export, several objects may have the same name."""
 
     def __init__(self, entries: Iterable[Json]) -> None:
         self._by_id: dict[str, str] = {}
@@ -107,7 +107,7 @@ def _add(conversion: Conversion, section: str, body: Body) -> None:
 
 
 def _filled_fields(entry: Json, **field_names: str) -> Body:
-    """The fields of an entry that have a value. `field_names` has their names in the export, by those in trunkline."""
+    """The fields of an entry that have a value. `field_names` maps names in trunkline to names in the export."""
     return {ours: entry[theirs] for ours, theirs in field_names.items() if entry.get(theirs)}
 
 

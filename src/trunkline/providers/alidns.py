@@ -1,4 +1,4 @@
-"""Alibaba Cloud DNS: the responses of DescribeDomainRecords, with those about weights, custom lines and GTM 3.0."""
+"""Alibaba Cloud DNS: the responses of DescribeDomainRecords, and responses about weights, custom lines and GTM 3.0."""
 
 from __future__ import annotations
 

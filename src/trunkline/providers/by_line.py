@@ -38,8 +38,11 @@ def absolute_data(type: str, data: str, priority: object = None) -> str:
 def add_line_records(
     records: Iterable[LineRecord], conversion: Conversion, weighted: Mapping[tuple[str, str, str], bool] | None = None
 ) -> None:
-    """Adds the records of all names. `weighted` says for which names, types and lines the weights are in use; without
-    it they are where they differ."""
+    """Adds the records of all names.
+
+    `weighted` says, by name, type and line, whether the weights are in use. Where it has no entry, weights are in use
+    if they differ.
+    """
     by_name: dict[str, dict[str, list[LineRecord]]] = defaultdict(lambda: defaultdict(list))
     for record in records:
         by_name[record.name][record.type].append(record)

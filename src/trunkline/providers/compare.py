@@ -31,7 +31,7 @@ MAX_QUESTIONS = 40
 """Questions about one name on one line, if the answers are drawn by weight."""
 
 MISSING_PROBABILITY = 0.001
-"""A server counts as missing if the chance of not seeing it in so many answers is lower than this."""
+"""A server counts as missing if the chance that it is absent from all answers so far is lower than this."""
 
 NOT_COMPARED = frozenset(["NS", "SOA", "DS", "DNSKEY", "RRSIG", "NSEC", "NSEC3", "NSEC3PARAM", "CDS", "CDNSKEY"])
 """Types that always differ between two providers."""
@@ -49,7 +49,10 @@ class Question(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Difference:
-    """Different answers for clients on these lines, and why this node gives its own. `client` is on the first one."""
+    """Different answers for clients on these lines.
+
+    `client` is an address on the first line. `because` says why this node gives its answer.
+    """
 
     name: str
     type: str
@@ -114,7 +117,7 @@ class Comparer:
         self._lines = lines
 
     def compare(self) -> Comparison:
-        """Asks all questions once, and those with answers that change more often."""
+        """Asks every question once for each line. A question whose answers are drawn by weight is repeated."""
         exported = self._client.documents(secrets=False).body
         config = Config.of(parsed.document for parsed in read_data(exported, "the node"))
         if self._zone not in config.zones:
@@ -153,7 +156,7 @@ class Comparer:
     def _answers(
         self, questions: Iterable[Question], clients: Mapping[str, str]
     ) -> Iterator[tuple[Question, Mapping[str, Future[OtherAnswer]]]]:
-        """The answers of the other server by line, some of them in advance."""
+        """Each question with the other server's answers by line. The next questions are already sent meanwhile."""
         with ThreadPoolExecutor(PARALLEL_QUERIES) as pool:
             waiting = []
             for question in questions:
@@ -164,7 +167,10 @@ class Comparer:
             yield from waiting
 
     def _is_equal(self, config: Config, question: Question, row: ProbeRow, answer: OtherAnswer) -> bool:
-        """Compares sets. If this node draws servers by weight, the other one is asked until all were seen."""
+        """Whether both servers return the same set of records.
+
+        If this node draws addresses by weight, the other server is queried until it has returned all of them.
+        """
         seen = {*answer.data}
         ours = {*_data(row)}
         if seen == ours:
@@ -174,7 +180,8 @@ class Comparer:
             return False
         for number in range(1, MAX_QUESTIONS + 1):
             missing = [share for data, share in shares.items() if data not in seen]
-            if seen - shares.keys() or any((1 - share) ** number < MISSING_PROBABILITY for share in missing):
+            has_unexpected = bool(seen - shares.keys())
+            if has_unexpected or any((1 - share) ** number < MISSING_PROBABILITY for share in missing):
                 return False
             if not missing:
                 return True
@@ -182,7 +189,7 @@ class Comparer:
         return True
 
     def _shares(self, config: Config, question: Question, row: ProbeRow) -> Mapping[str, float]:
-        """Everything that this client can get, and how likely each answer contains it."""
+        """Each endpoint that this client can get, with the probability that an answer contains it."""
         explanation = self._client.explain(question.name, row.asker, question.type)
         domain = config.access_domains.get(explanation.access_domain or "")
         if not domain:
@@ -202,7 +209,7 @@ class Comparer:
 
 
 def _chances(weights: Mapping[str, int], policy: str) -> Mapping[str, float]:
-    """How likely an answer contains each member, by its name."""
+    """For the name of each member, the probability that an answer contains it."""
     if policy != "weight":
         return dict.fromkeys(weights, 1.0)
     total = sum(weights.values())

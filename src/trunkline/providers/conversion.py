@@ -25,7 +25,7 @@ MAX_WEIGHT = 100
 MAX_TTL = 86_400
 
 MAX_NAME_LENGTH = 122
-"""Names have at most 128 characters, which leaves room for a number such as ` (2)`."""
+"""Names may have 128 characters. This limit leaves room for a number such as ` (2)`."""
 
 SERVERS_IN_POOL_NAME = 2
 
@@ -43,8 +43,10 @@ class Server:
 
 @dataclass(frozen=True, slots=True)
 class Group:
-    """Servers that are answered together, or one of them by the policy. It becomes a pool, by default with the names of
-    its servers."""
+    """Servers that are returned together, or from which the policy selects.
+
+    A group becomes a pool. Without a `name`, the pool is named after its servers.
+    """
 
     servers: tuple[Server, ...]
     lines: tuple[str, ...] = (DEFAULT,)
@@ -140,8 +142,10 @@ class Conversion:
         self.documents["access_domains"][f"{name}/{type}"] = body
 
     def _pools_by_line(self, pools: Sequence[tuple[str, Group]]) -> Iterator[tuple[str, list[str]]]:
-        """Each pool once, with all its lines, so that the pools of each line keep their order. If that is impossible,
-        pools are copied."""
+        """Each pool once, with all its lines, in an order that keeps the order of the pools on every line.
+
+        If no such order exists, pools are copied.
+        """
         lines_of: dict[str, list[str]] = defaultdict(list)
         predecessors: dict[str, set[str]] = {pool: set() for pool, _ in pools}
         last_pool_on: dict[str, str] = {}
@@ -167,7 +171,7 @@ class Conversion:
             yield name, list(group.lines)
 
     def add_monitor(self, body: Body) -> str:
-        """The name of a monitor with these fields, which are added if there is none yet."""
+        """The name of a monitor with these fields. The monitor is added if it does not exist yet."""
         return self._named("monitors", str(body["name"]), body)
 
     def sections(self) -> Mapping[str, list[Body]]:
@@ -179,8 +183,11 @@ class Conversion:
         return {section: bodies for section, bodies in sections.items() if bodies}
 
     def _replace_aliases(self) -> None:
-        """A CNAME record allows no other records beside it, but some providers accept them. An access domain answers
-        with the same CNAME, and leaves the other records as they are."""
+        """Replaces each CNAME record that shares its name with other records.
+
+        DNS does not allow this, but some providers accept it. An access domain answers with the same CNAME, and leaves
+        the other records as they are.
+        """
         types: dict[str, set[str]] = defaultdict(set)
         for name, type in self._records:
             types[name].add(type)

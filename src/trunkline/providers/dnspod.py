@@ -28,7 +28,7 @@ LINE_CODES = {
     "必应": "biying",
     "default": DEFAULT,
 }
-"""Line names of DNSPod that differ from those of trunkline. China Tietong belongs to China Mobile."""
+"""The codes for line names of DNSPod that differ from trunkline's. China Tietong (铁通) belongs to China Mobile."""
 
 
 def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:

@@ -15,7 +15,7 @@ from trunkline.reasons.reason import text
 Json = Mapping[str, Any]
 
 _SEPARATOR = re.compile(r"[ \r\n\t,]*")
-"""What can stand between two JSON values in a file."""
+"""What may separate two JSON values in a file."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,7 +28,7 @@ class ExportFile:
 
 @dataclass(frozen=True, slots=True)
 class Provider:
-    """`name` is used on the command line, `export` says how to get the files.
+    """A provider's export format. `name` is used on the command line, and `export` says how to get the files.
 
     `read` adds everything in the files to the conversion. It raises DocumentError for files that are damaged,
     incomplete or of another kind.
@@ -75,6 +75,6 @@ def refused(file: ExportFile, cause: str, remedy: str = "") -> DocumentError:
 
 
 def require_all(file: ExportFile, plural_noun: str, count: int, total: object, remedy: str) -> None:
-    """Refuses exports that lack a page: the names on it would vanish at the move."""
+    """Refuses an export that lacks a page: the names on that page would be lost when the zone is moved."""
     if isinstance(total, int) and count < total:
         raise refused(file, f"{total - count:,} of {total:,} {plural_noun} are missing", remedy)

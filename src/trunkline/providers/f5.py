@@ -23,7 +23,7 @@ CONVERTIBLE_MODES = ("round-robin", "ratio", "topology", "global-availability")
 """Modes with an equivalent. Others depend on measurements of BIG-IP."""
 
 POLICIES = {"round-robin": "weight", "ratio": "weight", "topology": "source_nearest"}
-"""The policy for the pools of a wide IP, by its mode. With other modes they are used in order."""
+"""The policy for the pools of a wide IP, by its mode. With any other mode, the pools are used in order."""
 
 MONITOR_RULE_WORDS = ("and", "none", "min", "of", "default")
 """Words in the setting `monitor` that are not the names of monitors."""
@@ -45,7 +45,7 @@ class _Config:
     conversion: Conversion
     objects: dict[str, dict[str, Block]] = field(default_factory=dict)
     topology: list[tuple[str, str]] = field(default_factory=list)
-    """Clients, and the pool that they get, in order."""
+    """The topology records in order, each as (clients, the pool that they get)."""
 
     def add_wide_ip(self, type: str, name: str, block: Block) -> None:
         """Adds the names of a wide IP."""
@@ -153,6 +153,7 @@ class _Config:
         return tuple(dict.fromkeys(lines)) or (DEFAULT,)
 
     def _line(self, domain: str, clients: str) -> Iterator[str]:
+        """The lines for the clients of a topology record, such as `country CN`. A region can have several."""
         kind, _, value = clients.partition(" ")
         value = value.strip('"')
         if kind == "country":

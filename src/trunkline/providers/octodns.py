@@ -86,7 +86,7 @@ def _data(type: str, value: Any) -> str:
 
 
 def _groups(name: str, record: Json, conversion: Conversion) -> Iterator[Group]:
-    """The pools in the order of the rules, each followed by the pools that octoDNS uses while it is down."""
+    """The pools in the order of the rules, each followed by its fallback pools."""
     pools = record["dynamic"]["pools"]
     monitors = _monitors(name, record, conversion)
     chains: dict[str, list[str]] = {}
@@ -133,7 +133,7 @@ def _lines(name: str, rule: Json, conversion: Conversion) -> Iterator[str]:
         else:
             yield country_line(country) if country else CONTINENTS[continent]
             if geo == "AS":
-                yield "internal"
+                yield "internal"  # mainland China, which the line for Asia does not include
     if not subnets and not rule.get("geos"):
         yield DEFAULT
 

@@ -23,8 +23,10 @@ ATTEMPTS = 3
 
 @dataclass(frozen=True, slots=True)
 class OtherAnswer:
-    """The data of all records, or the response code if there are none. `by_client` says that the server has looked at
-    the client subnet."""
+    """An answer of the other server. `data` has the data of all records, or the response code if there are none.
+
+    `by_client` says that the server used the client subnet.
+    """
 
     data: tuple[str, ...]
     by_client: bool = False

@@ -1,4 +1,4 @@
-"""Amazon Route 53: the responses of list-resource-record-sets, with those about health checks and CIDR locations."""
+"""Amazon Route 53: the responses of list-resource-record-sets, and responses about health checks and CIDR locations."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ REGIONS = {
     "sa": "os_samerica",
     "us": "os_namerica",
 }
-"""The line with the users near a region, by its name or the first part of it."""
+"""The line of the users near an AWS region, by the region's name or its prefix."""
 
 PROTOCOLS = {
     "HTTP": "http",
@@ -142,7 +142,7 @@ class _Zone:
             return (DEFAULT if country == "*" else country_line(country),)
         continent = geo.get("ContinentCode")
         if continent == "AS" and not has_china:
-            return CONTINENTS[continent], "internal"
+            return CONTINENTS[continent], "internal"  # mainland China, which the line for Asia does not include
         if continent:
             return (CONTINENTS[continent],)
         if "CidrRoutingConfig" in record_set:
@@ -270,13 +270,13 @@ def _values(record_set: Json) -> list[str]:
 
 
 def _name(text: str) -> str:
-    """A normalized name. Route 53 writes other characters than letters as octal numbers of their bytes."""
+    """A normalized name. Route 53 writes special characters as octal escapes of their bytes."""
     data = _OCTAL.sub(lambda match: chr(int(match[1], 8)), text).encode("latin-1", "replace")
     return normalize_name(data.decode("utf-8", "replace").removesuffix("."))
 
 
 def _decimal(value: str) -> str:
-    """Converts octal escapes to those of zone files, where the numbers are decimal."""
+    """Converts the octal escapes of Route 53 to the decimal escapes of zone files."""
     return _OCTAL.sub(lambda match: f"\\{int(match[1], 8):03}", value)
 
 
