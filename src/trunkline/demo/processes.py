@@ -129,7 +129,7 @@ def running(setup: ExampleSetup) -> Iterator[ExampleSetup]:
 
 
 def taken_ports(setup: ExampleSetup) -> list[str]:
-    """Describes the ports that other processes use, because their answers could be mistaken for the example's."""
+    """Describes each needed port that another process uses. Its answers could be mistaken for the example's."""
     wanted = [
         ("127.0.0.1", setup.dns_port, socket.SOCK_DGRAM, "for DNS"),
         ("127.0.0.1", setup.dns_port, socket.SOCK_STREAM, "for DNS over TCP"),

@@ -47,7 +47,7 @@ def failover() -> str:
 
 
 def run_demo(state: Path | None) -> None:
-    """Runs until Ctrl-C or SIGTERM. Without a state folder it has a temporary one, and avoids ports that are in use."""
+    """Runs until Ctrl-C or SIGTERM. Without `state`, it uses a temporary folder and avoids ports that are in use."""
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     has_other_token = bool(os.environ.pop("TRUNKLINE_TOKEN", None))  # such a token belongs to another node
     try:
