@@ -41,7 +41,8 @@ LOCAL_COMMANDS: Mapping[str, Mapping[str, Entry]] = {
 def main() -> None:
     """Runs the command line, and exits with the codes of `trunkline.cli.errors`."""
     collect_rarely()
-    sys.modules.setdefault("httpx._main", None)  # type: ignore[arg-type]  # its optional command line is slow to import
+    # Keeps httpx from importing its own optional command line, which is slow.
+    sys.modules.setdefault("httpx._main", None)  # type: ignore[arg-type]
     try:
         app = command_line()
         if is_asked_by_zsh():

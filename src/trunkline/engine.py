@@ -130,18 +130,18 @@ Request = _engine.Request
 """A message over UDP for Python, with the IP address of its client. `respond` sends the response without waiting, and
 raises OSError if that is impossible.
 
-`answer` is empty, or the response to a signed query, which Python signs."""
+For a signed query, `answer` is the engine's response, which Python has to sign. Otherwise it is empty."""
 
 
 class ConnectionRequest(NamedTuple):
-    """A TCP connection on which a request for Python arrived. Python answers the rest of it."""
+    """A TCP connection on which a request for Python arrived. From then on, Python serves the connection."""
 
     descriptor: int
     """The open file descriptor, which the receiver closes."""
     client: str
     """The IP address of the client."""
     received: bytes
-    """What was received but not answered: the request after two bytes with its length, and perhaps more."""
+    """The bytes that were received but not answered: the two-byte length, the request, and perhaps further data."""
 
 
 class Sockets(NamedTuple):
@@ -154,13 +154,13 @@ class Sockets(NamedTuple):
 
 
 class XdpSockets(NamedTuple):
-    """The file descriptors of an interface that is served through AF_XDP: the filter's, and each queue's."""
+    """The file descriptors of the filter and of each queue of an interface that is served through AF_XDP."""
 
     interface: str
     number: int
     """The interface's index."""
     layout: int
-    """The version of what the descriptors refer to."""
+    """The version of the layout of the objects behind the descriptors."""
     is_native: bool
     filter: Sequence[int]
     queues: Sequence[Sequence[int]]
@@ -187,7 +187,7 @@ class XdpState(NamedTuple):
     is_native: bool
     is_zero_copy: bool
     queues: int
-    """The number of queues whose queries this process gets now; with 0, all reach the sockets."""
+    """The number of queues whose queries this process gets now. If it is 0, all queries go to the ordinary sockets."""
     queries: int
     """Received messages. `Counters` has them too, as UDP."""
     damaged: int
@@ -209,21 +209,24 @@ class Engine:
     def __init__(self) -> None:
         self._native = _engine.Engine()
         self._excluded: Counter[tuple[str, str]] = Counter()
-        """By transport and code: responses to this node's own queries, minus the responses that Python sent."""
+        """What to subtract from the engine's counts, by transport and code.
+
+        This is the number of responses to this node's own queries, minus the responses that Python sent.
+        """
         self._reported: dict[tuple[str, str], int] = {}
         """By transport and code: the last count that `counters` returned."""
 
     def publish(self, change: Change, *, whole: bool = False) -> None:
         """Apply a change to the current snapshot (`whole`: to an empty one) and publish the result.
 
-        With `SnapshotUnreadable` nothing changes. Each query is answered from a single snapshot.
+        If this raises `SnapshotUnreadable`, nothing changes. Each query is answered from a single snapshot.
         """
         self._native.publish(encode(change), whole)
 
     def publish_bytes(self, encoded: bytes) -> None:
         """Publish a saved snapshot with the changes that are appended to it.
 
-        `SnapshotUnreadable` if it is invalid. An incomplete change at the end is ignored.
+        Raises `SnapshotUnreadable` if it is invalid. An incomplete change at the end is ignored.
         """
         for number, change in enumerate(split_frames(encoded)):
             is_whole = number == 0
@@ -239,15 +242,15 @@ class Engine:
     def bind(self, listen: Sequence[tuple[str, int]], *, threads: int = 1) -> list[tuple[str, int]]:
         """Bind UDP and TCP at each (IP address, port), all or none, and return the addresses.
 
-        Port 0 chooses a free port. `threads` answer the datagrams of each address. `AddressInUse` if another process
-        uses an address, `OSError` for other reasons; both say what to do.
+        Port 0 chooses a free port. `threads` is the number of UDP threads for each address. Raises `AddressInUse` if
+        another process uses an address, and `OSError` for other failures; both say what to do.
         """
         return self._native.bind(listen, threads)
 
     def adopt(self, sockets: Sequence[Sockets]) -> None:
         """Take over sockets that another process bound. The caller closes its own descriptors.
 
-        Waiting queries are answered after `start`. `OSError` if a descriptor is not open.
+        Waiting queries are answered after `start`. Raises `OSError` if a descriptor is not open.
         """
         self._native.adopt(sockets)
 
@@ -260,22 +263,22 @@ class Engine:
     ) -> str | None:
         """Prepare to answer through AF_XDP on an interface, with a thread for each queue. Call it before `start`.
 
-        Native mode and zero copy are used if they are permitted and the driver has them. Returns the error with which
-        the driver refused native mode, if it did. It needs privileges; `OSError` says which step failed.
+        Native mode and zero copy are used if they are permitted and the driver supports them. If the driver refused
+        native mode, its error is returned. This needs privileges. Raises an `OSError` that says which step failed.
         """
         return self._native.attach_xdp(name, index, queues, native, zero_copy)
 
     def adopt_xdp(self, sockets: XdpSockets) -> None:
-        """Take over an interface of another process, which needs no privileges. `OSError` if that is impossible.
+        """Take over an interface from another process. This needs no privileges. Raises `OSError` if it fails.
 
         The caller closes its own descriptors before `start`. The queues are read once the other process has stopped.
         """
         self._native.adopt_xdp(sockets)
 
     def select_xdp(self, name: str, destinations: Sequence[XdpDestination], mtu: int) -> None:
-        """Take the queries to these destinations from an interface, and no others; at most 4,096 count.
+        """Take only the queries to these destinations from an interface. At most 4,096 destinations are used.
 
-        Each must be covered by a bound address, whose socket sends the responses that exceed the MTU.
+        Each destination must be covered by a bound address, whose socket sends the responses that exceed the MTU.
         """
         self._native.select_xdp(name, destinations, mtu)
 
@@ -312,9 +315,9 @@ class Engine:
         return self._native.requests_descriptor()
 
     def take_requests(self) -> tuple[list[Request], list[ConnectionRequest]]:
-        """Take the requests for Python since the last call: those over UDP, and connections.
+        """Take the requests for Python since the last call: the UDP requests, and the TCP connections.
 
-        At most 64 of each wait, and as many signed queries. Further ones are lost, and counted in `requests_lost`.
+        At most 64 of each wait, and 64 signed queries. Further requests are lost, and counted in `requests_lost`.
         """
         datagrams, connections = self._native.take_requests()
         return datagrams, [ConnectionRequest(*fields) for fields in connections]
@@ -356,8 +359,10 @@ class Engine:
         return sums
 
     def queries_by_line_of(self, name: bytes, type_: int) -> Mapping[str, int] | None:
-        """The queries for one name and type by line or combination of lines, since these last changed; None if it is
-        not steered."""
+        """The number of queries for one name and type, by line or combination of lines; None if it is not steered.
+
+        Counting begins again when the lines of the name change.
+        """
         counted = self._native.queries_by_line_of(name, type_)
         return None if counted is None else dict(counted)
 

@@ -169,7 +169,7 @@ class LayerRefused(TrunklineError):
     """A file cannot be imported; the line table has not changed."""
 
     def __init__(self, place: str, message: str = "", remedy: str = "") -> None:
-        """`place` is the file, perhaps with a line number. If there is no `message`, `place` is the whole sentence."""
+        """`place` is the file, perhaps with a line number. Without a `message`, `place` is the whole error text."""
         sentence = f"{place}: {message}" if message else place
         super().__init__(f"{sentence} ({remedy})" if remedy else sentence)
 

@@ -41,7 +41,7 @@ DEFAULT_CONSOLE = "127.0.0.1:8301"
 
 @contextmanager
 def _logged_errors(log_format: str) -> Iterator[None]:
-    """Like `exit_codes`, but if a program reads the log, the error that ends the process is logged instead."""
+    """Like `exit_codes`. But if a program reads the log, the error that ends the process is logged, not printed."""
     with exit_codes():
         try:
             yield
