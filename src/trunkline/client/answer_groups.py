@@ -30,14 +30,14 @@ class AnswerGroup(Generic[R]):
 
 @dataclass(frozen=True, slots=True)
 class GroupedAnswers(Generic[R]):
-    """Groups of changes. `following` is the first row that is in none of them, or None if no rows are left."""
+    """Groups of changes. `following` is the first row that is in no group, or None if all rows are in groups."""
 
     groups: tuple[AnswerGroup[R], ...]
     following: R | None = None
 
 
 def group_answers(rows: Iterable[R], most: int | None = None) -> GroupedAnswers[R]:
-    """The groups in the order of their first rows. Reads only as many rows as `most` groups need."""
+    """At most `most` groups, in the order of their first rows. Reads only as many rows as these groups need."""
     groups: list[tuple[R, list[str]]] = []
     newest_by_key: dict[Hashable, tuple[R, list[str]]] = {}
     for row in rows:

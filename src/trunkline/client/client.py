@@ -101,7 +101,10 @@ class Client(DocumentClient):
         lines: Sequence[str] = (),
         cuts: Sequence[str] = (),
     ) -> Simulation:
-        """Which answers would change if these failed. `cuts` are ADDRESS:LINE. Nothing is changed."""
+        """Which answers would change if these addresses, pools or lines failed. Nothing is changed.
+
+        Each of `cuts` is ADDRESS:LINE: that address fails only at the locations on that line.
+        """
         query = {"address": [*addresses], "pool": [*pools], "line": [*lines], "cut": [*cuts]}
         return self.read(Simulation, "GET", "/v1/simulate", query)
 
@@ -118,7 +121,7 @@ class Client(DocumentClient):
         return self.read(Retransferred, "POST", path, {"why": why}, timeout=TRANSFER_TIMEOUT)
 
     def delete_dynamic_records(self, name: str, type: str = "", *, why: str = "") -> ApplyResult:
-        """Deletes the records of this name that came from dynamic updates, or only one type; raises NotFound."""
+        """Deletes the records of a name that came from dynamic updates; `type` selects one type. Raises NotFound."""
         return self.write(ApplyResult, "DELETE", "/v1/dynamic_records", {"name": name, "type": type, "why": why})
 
     def dnssec(self, zone: str) -> ZoneSigningStatus:
@@ -134,7 +137,7 @@ class Client(DocumentClient):
         return self.write(KeyAdded, "POST", f"{path_of('zone', zone)}/dnssec/roll", {"why": why})
 
     def retire_key(self, zone: str, *, why: str = "", **servers: str | int | None) -> Retired:
-        """Schedules the deletion of the old key for when no cache needs it.
+        """Schedules the deletion of the old key for the time when no cache needs it any more.
 
         Raises DocumentError while the parent zone still needs the old key.
         """
@@ -253,7 +256,7 @@ class Client(DocumentClient):
 
     @also_named(shape="name")
     def log(self, name: type[Any] | str, *, limit: int = 100, **filters: Json) -> Sequence[Any]:
-        """A log, such as "alerts" or LoggedAlert, newest first; filters are `key`, `since` …"""
+        """The entries of a log, such as "alerts" or LoggedAlert, newest first. Filters include `key` and `since`."""
         log_name = name if isinstance(name, str) else LOGS[name]
         shape = rows_of(_LOG_TYPES.get(log_name, dict))  # a newer node may have further logs
         return self.read(shape, "GET", f"/v1/logs/{segment(log_name)}", {"limit": limit, **filters})
@@ -360,7 +363,7 @@ class Client(DocumentClient):
 
 
 def _status_type(kind: type[Any] | str) -> type[Any]:
-    """Raises NotFound for a kind that has no status."""
+    """The status type of a kind that is given by name or as a type. Raises NotFound for a kind without a status."""
     if not isinstance(kind, str):
         return kind
     if kind not in STATUS_TYPES:

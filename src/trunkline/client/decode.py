@@ -24,7 +24,10 @@ from trunkline.reasons.reason import Reason, read_reason
 T = TypeVar("T")
 
 SENTENCE_FIELDS = ("because", "detail", "body")
-"""The fields that can hold the sentence for `reason`, in order of preference. `NAME_reason` has it in `NAME`."""
+"""The fields that can hold the English sentence for the field `reason`, in order of preference.
+
+For a field `NAME_reason`, the sentence is in the field `NAME`.
+"""
 
 
 def decode(body: bytes, shape: type[T]) -> T:
@@ -85,15 +88,15 @@ class _Schemas:
         name = f"{shape.__module__}.{shape.__name__}"
         if name not in self.definitions:
             self.definitions[name] = core_schema.any_schema()  # ends the recursion
-            self.definitions[name] = self._of_dataclass(shape, name)
+            self.definitions[name] = self._dataclass_schema(shape, name)
         return core_schema.definition_reference_schema(name)
 
-    def _of_dataclass(self, shape: Any, name: str) -> CoreSchema:
+    def _dataclass_schema(self, shape: Any, name: str) -> CoreSchema:
         """The schema of a dataclass. Derived fields come first, because reading `warnings` needs `warning_reasons`."""
         hints = get_type_hints(shape)
         ordered_fields = sorted(fields(shape), key=lambda field: field.init)
         field_schemas = [
-            core_schema.dataclass_field(field.name, self._of_field(field, hints)) for field in ordered_fields
+            core_schema.dataclass_field(field.name, self._field_schema(field, hints)) for field in ordered_fields
         ]
         return core_schema.dataclass_schema(
             shape,
@@ -104,7 +107,7 @@ class _Schemas:
             slots=True,
         )
 
-    def _of_field(self, field: Field[Any], hints: Mapping[str, Any]) -> CoreSchema:
+    def _field_schema(self, field: Field[Any], hints: Mapping[str, Any]) -> CoreSchema:
         shape: Any = hints[field.name]
         schema: CoreSchema
         if shape in (Reason, Reason | None):

@@ -46,8 +46,8 @@ class Fetched(Generic[T]):
 class DocumentClient(HttpConnection):
     """The part of `Client` for documents and their history.
 
-    Every write takes `why`, the reason for the history. If `expected` is given, the write is made only if that is still
-    the current revision, and raises Conflict otherwise.
+    Every write takes `why`, the reason for the history. If `expected` is given and is no longer the current revision,
+    nothing is written, and Conflict is raised.
     """
 
     def list(self, kind: str, **filters: Json) -> Fetched[Sequence[Json]]:
@@ -88,7 +88,7 @@ class DocumentClient(HttpConnection):
         return self._change("DELETE", path_of(kind, key), why, expected)
 
     def documents(self, *, secrets: bool = True) -> Fetched[Json]:
-        """All documents by section, at one revision of the store. If `secrets` is false, placeholders replace them."""
+        """All documents by section, at one revision of the store. Without `secrets`, placeholders replace secrets."""
         query = {} if secrets else {"secrets": False}
         return _fetched(self.request("GET", "/v1/documents", params=query))
 

@@ -32,7 +32,7 @@ ONCE = "Idempotency-Key"
 """The header that identifies a write, so that it takes effect once however often it is sent."""
 
 PAGE = 1000
-"""Rows in a page of a list, which is the most that a node returns."""
+"""Rows in a page of a list. A node returns no more than this."""
 
 ROW_SEPARATOR = b",\n"
 """The node puts each row on a line of its own, and no row contains a line break."""
@@ -63,8 +63,8 @@ class HttpConnection:
         """Prepares the connection.
 
         `url` can name a Unix socket: unix:/run/trunkline/api.sock. `timeout` is in seconds, for each request.
-        `transport` replaces the network in tests. `direct` ignores proxies; for a node on this machine they are always
-        ignored. Without `keeps_json`, results have only attributes, which is faster for long lists.
+        `transport` replaces the network in tests. With `direct`, proxies are ignored, as they always are for a node on
+        this machine. Without `keeps_json`, results have only attributes, which is faster for long lists.
         """
         self._keeps_json = keeps_json
         if keeps_json:
@@ -127,10 +127,10 @@ class HttpConnection:
     def write(self, *arguments: Any, **options: Any) -> Any:
         """Sends a write, which takes effect once even if it is sent several times.
 
-        With a type as the first argument this is like `read`, otherwise like `json`.
+        If the first argument is a type, the response is decoded as by `read`; otherwise it is returned as by `json`.
         """
         headers = {**options.pop("headers", {}), **idempotency_key()}
-        has_shape = not isinstance(arguments[0], str) if arguments else "shape" in options
+        has_shape = (not isinstance(arguments[0], str)) if arguments else ("shape" in options)
         send: Callable[..., Any] = self.read if has_shape else self.json
         return send(*arguments, headers=headers, **options)
 
@@ -171,7 +171,7 @@ class HttpConnection:
         return self.request(method, path, **options)
 
     def _request_with_retries(self, method: str, path: str, **options: Any) -> httpx.Response:
-        """Sends a request again if its connection breaks, but only a read, or a write with an idempotency key."""
+        """Sends a request. If the connection breaks, a read or a write with an idempotency key is sent again."""
         is_repeatable = method == "GET" or ONCE in options.get("headers", {})
         delays = RETRY_DELAYS if is_repeatable else ()
         retried: tuple[type[httpx.RequestError], ...] = CONNECTION_BROKEN
@@ -272,7 +272,7 @@ def _authorization(token: str | None) -> dict[str, str]:
 
 
 def _ssl_context(url: str) -> ssl.SSLContext:
-    """The TLS settings for a URL. Plain HTTP gets empty ones: loading certificates takes longer than a request."""
+    """The TLS settings for a URL. Without TLS, no certificates are loaded, because that takes longer than a request."""
     if url.lower().startswith(("http://", UNIX)):
         return ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     return tls_context()

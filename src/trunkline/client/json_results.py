@@ -38,7 +38,10 @@ def join(shape: type[T], attributes: Mapping[str, Any], body: Mapping[str, Any])
 
 
 def _nested(value: Any, body: Any) -> Any:
-    """The value of an attribute, with the results in it as JSON too. `body` is None if the node left the field out."""
+    """The value of an attribute, with every result in it also usable as JSON.
+
+    `body` is the JSON of the value; None if the node left the field out.
+    """
     if not value or body is None:
         return value
     if isinstance(value, tuple):
@@ -49,7 +52,10 @@ def _nested(value: Any, body: Any) -> Any:
 
 
 def _is_result(value: object) -> bool:
-    """Whether the value is a dataclass of `results`. Reasons and problems are not: their slots rule out a dict base."""
+    """Whether the value is a dataclass of `results`.
+
+    Reasons and problems do not count: they have slots, so no subclass of them can also be a dict.
+    """
     return hasattr(value, "__dataclass_fields__") and not hasattr(value, "__slots__")
 
 
@@ -90,7 +96,10 @@ _DICT_METHODS = frozenset(dir(dict))
 
 
 class _FieldAndMethod(tuple[Any, ...]):
-    """A field with the name of a method: `status.keys` are the keys of a zone, `status.keys()` those of the JSON."""
+    """A field that has the name of a method of dict, and acts as both.
+
+    For example, `status.keys` are the DNSSEC keys of a zone, and `status.keys()` are the keys of the JSON.
+    """
 
     method: Callable[[], Any]
 

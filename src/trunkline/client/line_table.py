@@ -45,7 +45,7 @@ def run_job(http: HttpConnection, method: str, path: str, query: dict[str, Json]
 def layer_name(file: Path) -> str:
     """The default name of a file's layer: `ip2region.xdb` gives `ip2region`.
 
-    It never replaces a built-in layer: `asn.mmdb` gives `asn-file`.
+    The default name is never that of a built-in layer, which the file would replace: `asn.mmdb` gives `asn-file`.
     """
     stem = re.sub(r"[^A-Za-z0-9_-]", "-", file.stem)
     name = stem.strip("-")[:40] or "imported"

@@ -1,4 +1,7 @@
-"""The certificates that clients of nodes and of etcd trust and present. Health checks and alerts do not use them."""
+"""The TLS certificates for connections to nodes and to etcd: trusted authorities, and the client's certificate.
+
+Health checks and alerts do not use them.
+"""
 
 from __future__ import annotations
 
