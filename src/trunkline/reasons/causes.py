@@ -8,7 +8,7 @@ from trunkline.reasons.reason import Reason, reasons_among
 
 
 def causes_in(reason: Reason, *, is_cause: bool = False) -> Iterator[Reason | str]:
-    """The innermost causes of a reason, or its innermost codes if it has no cause.
+    """The innermost causes of a reason. If it has no parameter `cause` at any depth, its innermost codes.
 
     The pools through which a failure takes effect are left out, because each access domain may have its own.
     """

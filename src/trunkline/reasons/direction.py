@@ -1,6 +1,6 @@
 """Marks that change the direction of text (Unicode Standard Annex 9).
 
-In a user's reason or remark, they would reverse the words of trunkline that follow.
+In a reason or remark that a user wrote, they would also reverse the text that trunkline prints after it.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""English templates for problems in documents. The remedy follows after the bar."""
+"""English templates for problems in documents. In a template, " | " separates the message from the remedy."""
 
 from __future__ import annotations
 

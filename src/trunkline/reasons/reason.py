@@ -100,9 +100,10 @@ def reasons_among(values: Iterable[Any]) -> list[Reason]:
 
 
 class Form(NamedTuple):
-    """A template, prepared for one set of parameters: two texts for `str.format`, and the styles of parameters.
+    """A template, prepared for one set of parameters.
 
-    `arguments` are the parameters that appear in commands, where the texts call them `quoted_NAME`.
+    `message` and `remedy` are texts for `str.format`. `styles` has the style of each parameter, such as `,` for
+    `{count:,}`. `arguments` are the parameters that appear in commands; the texts call each of them `quoted_NAME`.
     """
 
     message: str
@@ -156,7 +157,7 @@ def _escaped(text: str) -> str:
 
 @dataclass(frozen=True)
 class Language:
-    """`templates` has a template for each code. `shown` has functions that format the values of some parameters."""
+    """The texts of one language: a template for each code, and in `shown` formatting functions by parameter name."""
 
     templates: Mapping[str, str]
     shown: Mapping[str, Callable[[Any], str]] = field(default_factory=dict)

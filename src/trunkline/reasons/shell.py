@@ -8,7 +8,10 @@ _PLAIN = re.compile(r"[\w@+:,./-][\w@%+=:,./-]*")
 """A word that needs no quotes. At the start of a word, = has a meaning in Zsh, and % has one in Fish."""
 
 _QUOTABLE = re.compile(r"[^'\\]+|(?P<special>.)")
-"""Text that can be in single quotes, or else one quote or backslash. Fish reads a backslash in quotes as an escape."""
+"""Text that can be put in single quotes, or else a single quote or backslash, which has to be escaped outside them.
+
+Fish reads a backslash as an escape even within single quotes.
+"""
 
 
 def shell_word(text: str) -> str:
@@ -28,6 +31,6 @@ def _quoted(part: re.Match[str]) -> str:
 
 
 def shell_arguments(*texts: str) -> str:
-    """The last arguments of a command. They follow `--` if one would be read as an option otherwise."""
+    """The last arguments of a command, quoted. If one begins with a dash, `--` is put before all of them."""
     separator = ["--"] if any(text.startswith("-") for text in texts) else []
     return " ".join([*separator, *map(shell_word, texts)])
