@@ -82,9 +82,10 @@ def plan(
 
 
 def _send_files(session: Session, paths: Sequence[Path], origin: str | None, send: Send[R]) -> tuple[R, Parsed]:
-    """Sends the objects in the files. Returns the result, and the objects with which its warnings can be located.
+    """Sends the objects in the files. Returns the result, and the parsed objects, to find file and line of warnings.
 
-    Large JSON files are validated here only if the node has something to report, because that needs file and line.
+    Large JSON files are sent without validation. They are parsed only if the node reports a problem or a warning,
+    because the message needs file and line.
     """
     sections = None if origin else unvalidated_sections(session.client, paths)
     if sections is None:
@@ -94,7 +95,7 @@ def _send_files(session: Session, paths: Sequence[Path], origin: str | None, sen
             result = send(sections)
     except Exception as error:
         parsed = read_paths(paths)  # mistakes in the files are reported first
-        if _is_about_request_body(error):  # validation may have corrected the cause
+        if _is_about_request_body(error):  # the validated objects may be accepted
             return _send_parsed(session, parsed, send)
         with problems_located(parsed):
             raise

@@ -69,7 +69,7 @@ def print_plan(session: Session, plan: Plan) -> None:
 
 
 def render_plan(plan: Plan, locate: Locate = list, *, list_all: bool = False) -> Output:
-    """What a write would change, documents and answers, and its warnings. `list_all`: see `changed_answers`."""
+    """The documents and answers that a write would change, and its warnings. For `list_all`, see `changed_answers`."""
     yield from _document_changes(plan.documents)
     yield from _warnings(plan.warnings, locate)
     yield from changed_answers(plan.answers, list_all=list_all)

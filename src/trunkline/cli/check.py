@@ -58,7 +58,10 @@ def check_paths(
 def _split_off_zones_without_records(
     config: Config, problems: Iterable[Problem]
 ) -> tuple[Sequence[Problem], Sequence[Problem]]:
-    """Returns errors and warnings. A zone with only settings lacks NS records, but a node may have its records."""
+    """Splits problems into errors and warnings.
+
+    A zone that has only settings lacks NS records. That is only a warning, because a node may have the zone's records.
+    """
     settings_only = {f"{zone.kind} {zone.key}" for zone in config.zones.values() if has_only_settings(zone)}
     errors = []
     warnings = []

@@ -53,7 +53,7 @@ class LazyCommands(Mapping[str, Any]):
 def list_of(groups: Groups, synonyms: Mapping[str, str], about: str, details: str) -> type[TyperGroup]:
     """The class of a root command with these groups. `synonyms` are further names of commands, which are not listed.
 
-    `--help` ends with `details`; without arguments, the list of commands is enough.
+    `--help` prints the list of commands, followed by `details`. Without arguments, only the list is printed.
     """
     entries = dict(chain.from_iterable(group.items() for group in groups.values()))
     name_width = max(map(len, entries)) + 2
@@ -70,7 +70,7 @@ def list_of(groups: Groups, synonyms: Mapping[str, str], about: str, details: st
             if args or ctx.resilient_parsing:
                 return super().parse_args(ctx, args)
             typer.echo(self._list(ctx), nl=False)
-            raise typer.Exit(2)
+            raise typer.Exit(2)  # wrong usage
 
         def format_help(self, ctx: Any, formatter: Any) -> None:
             """Writes the list of commands, and the details."""
@@ -100,7 +100,7 @@ def _import_command(name: str, source: str, *, hidden: bool) -> Any:
     module, _, attribute = source.partition(":")
     command: typer.Typer | Callable[..., None] = getattr(import_module(module), attribute)
     if isinstance(command, typer.Typer):
-        group = typer.main.get_group(command)  # also if it has only one command
+        group = typer.main.get_group(command)  # unlike get_command, this keeps a group that has only one command
         group.name = name
         return group
     app = group_of("")

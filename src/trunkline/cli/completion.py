@@ -31,7 +31,12 @@ def offered(names: Iterable[str]) -> list[str]:
         case "complete_fish":  # Fish does not quote a tilde, and reads it as a home folder
             return [name for name in usable if not name.startswith("~")]
         case _:
-            return [name for name in usable if name.replace("-", "").replace(".", "").replace("_", "").isalnum()]
+            return [name for name in usable if _is_plain(name)]
+
+
+def _is_plain(name: str) -> bool:
+    """Whether a name is safe in any shell: letters and digits, perhaps with dashes, dots and underscores."""
+    return name.replace("-", "").replace(".", "").replace("_", "").isalnum()
 
 
 def is_asked_by_zsh() -> bool:
@@ -55,7 +60,7 @@ def zsh_code(run_command_line: Callable[[], object]) -> str:
 
 
 def _zsh_item(line: str) -> str:
-    """WORD:DESCRIPTION for `_describe`, without spaces, because the script splits the code at them."""
+    """WORD:DESCRIPTION for Zsh's `_describe`. Spaces are escaped, because the completion script splits at spaces."""
     item = re.sub(r"[\\:]", r"\\\g<0>", line).replace("\t", ":")
     escaped = _SPECIAL.sub(lambda special: f"\\x{ord(special[0]):02x}", item)
     return f"$'{escaped}'"

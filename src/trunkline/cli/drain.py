@@ -1,4 +1,4 @@
-"""The command drain, and how commands name addresses and override them."""
+"""The command drain, and functions that other commands share: selecting addresses, and writing overrides."""
 
 from __future__ import annotations
 

@@ -26,7 +26,7 @@ from trunkline.reasons.shell import shell_arguments
 from trunkline.results.status import AddressStatus, DomainStatus, OverrideStatus, PoolStatus
 
 RECOVERY_TIMEOUT = 30.0
-"""Seconds after the drill until a server that is still not available is reported."""
+"""Seconds to wait for the server after the drill. If it is still not available then, that is reported."""
 
 CLOCK_TOLERANCE = 2.0
 """Seconds by which the override may expire early, because the clocks of node and command differ."""
@@ -45,7 +45,7 @@ Answers = Mapping[tuple[str, str], tuple[str, ...]]
 
 @dataclass(frozen=True, slots=True)
 class Moved:
-    """The answers for clients on a line at the start, and what they became."""
+    """An answer that changed for the clients on a line: `before` is from the start of the drill."""
 
     access_domain: str
     line: str
@@ -57,8 +57,9 @@ class Moved:
 class Report:
     """The result of a drill, as it is printed with `--json`. Durations are in seconds.
 
-    `outcome` is "completed", "aborted" or "interrupted", and `because` says why. `moved` has the last changed answers,
-    `not_restored` has the answers that are not as before. `recovered_after` is None if the server stays unavailable.
+    `outcome` is "completed", "aborted" or "interrupted", and `because` says why. `moved` has the answers that were
+    changed at the end of the drill. `not_restored` has the answers that still differ after the recovery.
+    `recovered_after` is None if the server stays unavailable.
     """
 
     address: str
@@ -75,7 +76,7 @@ class Report:
 
 @dataclass(frozen=True, slots=True)
 class Situation:
-    """The access domains that can answer with one server, at one time.
+    """The state, at one time, of the access domains that can answer with the server of the drill.
 
     `addresses` has all addresses that each access domain can answer with, and `ttl` is the largest of their TTLs.
     `endpoint` and `override` are the server's.
@@ -217,7 +218,7 @@ def _read_situation(client: Client, server: str) -> Situation:
 def situation_of(
     server: str, addresses: Iterable[AddressStatus], pools: Iterable[PoolStatus], domains: Iterable[DomainStatus]
 ) -> Situation:
-    """The situation from the statuses of all addresses, all pools, and at least the access domains with the server."""
+    """The situation from the statuses of all addresses and pools. `domains` must include all that use the server."""
     members = {pool.name: frozenset(pool.addresses) for pool in pools if pool.enabled}
     by_name = {address.name: address for address in addresses}
     enabled_domains = {f"{domain.name}/{domain.type}": domain for domain in domains if domain.enabled}

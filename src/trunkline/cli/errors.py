@@ -87,7 +87,7 @@ def escape(text: str) -> str:
 
 
 def escape_quoted(text: str) -> str:
-    """JSON or YAML with escape sequences for control characters. In double quotes, this does not change the value."""
+    """JSON or YAML with control characters as escape sequences. Within double quotes, the value stays the same."""
     return _TERMINAL_CONTROLS.sub(lambda control: f"\\u{ord(control[0]):04x}", text)
 
 

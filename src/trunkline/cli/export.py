@@ -78,7 +78,7 @@ RECORD_FIELDS = ("records", "dynamic_records")
 """The fields of a zone that may have 100,000 record sets."""
 
 MAX_LINE_LENGTH = 90
-"""Longer lines may be wrapped, which is left to PyYAML."""
+"""Lines of this length or more are left to PyYAML, because it may wrap them."""
 
 _UNQUOTED = re.compile(r"[a-z][a-z0-9_-]*\.[a-z0-9._-]*|\d+(\.\d+){3}|\d+( [a-z0-9._-]+)+", re.IGNORECASE)
 """Names, IPv4 addresses, and names after numbers: data that need no quotes."""
@@ -86,7 +86,7 @@ _UNQUOTED = re.compile(r"[a-z][a-z0-9_-]*\.[a-z0-9._-]*|\d+(\.\d+){3}|\d+( [a-z0
 MAX_CACHED_TEXT = 20
 """Texts with fewer characters are cached, because they are often repeated."""
 
-_QUOTED = re.compile(r'"[ !#-&(-\[\]-~]*"')
+_QUOTED = re.compile(r'"[ !#-&(-\[\]-~]*"')  # the ranges are ASCII from space to ~, without " ' and backslash
 """Printable ASCII in double quotes, without other quotes or backslashes. YAML encloses it in single quotes."""
 
 MAX_CACHED_FIELD = 2000
@@ -97,7 +97,8 @@ MAX_CACHED_FIELD = 2000
 def _marshalled_field(marshalled: bytes) -> str:
     """The lines of a field, indented except for the first."""
     name, value = marshal.loads(marshalled)
-    return _as_block(_with_short_references({name: value})).removeprefix("- ")
+    block = _as_block(_with_short_references({name: value}))
+    return block.removeprefix("- ")
 
 
 def _record_set(record_set: Json) -> str:
@@ -140,7 +141,7 @@ def _inline_text(value: str) -> str:
 
 
 def body_to_yaml(body: Json) -> str:
-    """One document as YAML. Only zones with records take the fast path; other documents keep references in full."""
+    """One document as YAML. Only zones with records take the fast path, which would shorten references."""
     if not any(body.get(name) for name in RECORD_FIELDS):
         return to_yaml(body)
     return "".join(_field(name, value).replace("\n  ", "\n") for name, value in body.items())
@@ -163,7 +164,11 @@ def _with_short_references(body: Json) -> Json:
 
 
 def _short_references(target_field: str, references: list[Json]) -> list[Json]:
-    """References without `serial` if that is their position. One that has only a target becomes a plain name."""
+    """References in their shortest form.
+
+    `serial` is left out if it equals the position in every reference. A reference that has only a target then becomes a
+    plain name.
+    """
     in_order = all(ref.get("serial", position) == position for position, ref in enumerate(references, start=1))
     shortened = []
     for ref in references:

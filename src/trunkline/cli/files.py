@@ -61,7 +61,10 @@ def read_paths(paths: Sequence[Path], origin: str | None = None) -> tuple[Parsed
 
 
 def regular_files(paths: Sequence[Path]) -> list[Path] | None:
-    """The files that `read_paths` reads; None if one cannot be read twice, or there is a problem with a folder."""
+    """The files that `read_paths` would read.
+
+    None if one of them cannot be read twice, such as standard input, or if there is a problem with a folder.
+    """
     problems: list[Problem] = []
     files = list(dict.fromkeys(_files(paths, problems)))
     problems += _ignored_zone_files(paths)
@@ -136,7 +139,8 @@ def _has_soa(path: Path) -> bool:
 def _zone_files(files: Sequence[Path], named_paths: set[Path], origin: str | None) -> list[Path]:
     """The zone files among these files.
 
-    With `--origin` there is exactly one, and it can have any name. A name unlike YAML or JSON is preferred.
+    With `--origin` there must be exactly one, which can have any name. If no file ends in .zone, files without the
+    suffix of YAML or JSON are preferred.
     """
     zone_files = [path for path in files if path.suffix == ZONE_SUFFIX]
     if not origin:
@@ -197,7 +201,7 @@ def _decode_file(path: Path, problems: list[Problem], *, keep_bytes: bool = Fals
 
 def _looks_like_zone_file(text: str) -> bool:
     """Whether some line begins with a record or a directive, and no line begins with a section of documents."""
-    return not _SECTION.search(text) and bool(_RECORD.search(text))  # large files begin with a section
+    return not _SECTION.search(text) and bool(_RECORD.search(text))  # the first search ends early in large YAML files
 
 
 def _with_warnings(parsed: tuple[ParsedDocument, ...], warnings: Sequence[Problem]) -> tuple[ParsedDocument, ...]:
@@ -219,7 +223,10 @@ def _duplicates(parsed: Iterable[ParsedDocument]) -> Iterator[Problem]:
 
 
 def _zone_problems(parsed: Iterable[ParsedDocument]) -> Iterator[Problem]:
-    """Problems within a zone, to be reported together with those of other files. Otherwise the node reports them."""
+    """Problems within each zone, to be reported together with problems of other files.
+
+    If the files have no other problems, this is not called, and the node reports them.
+    """
     zones = (document for document in documents_of(parsed) if isinstance(document, Zone))
     for zone in zones:
         for problem in findings(zone_problems, zone):

@@ -24,7 +24,7 @@ SENT_AS_WRITTEN = ("addresses", "pools", "access_domains")
 """The sections in which a field with its default value means the same as a missing field."""
 
 MIN_OBJECTS = 1000
-"""Fewer objects are validated so fast that the command does it before it contacts the node."""
+"""Fewer objects than this are validated before they are sent, because that takes little time."""
 
 
 def unvalidated_sections(client: Client, paths: Sequence[Path]) -> Sections | None:

@@ -38,7 +38,7 @@ _SPELLINGS = {
 }
 
 _LIKE_ENDPOINT = re.compile("[.:]")
-"""Every endpoint contains one of these, and few names do."""
+"""Every endpoint contains a dot or a colon, and few names of addresses do."""
 
 _ANY_THAT_CAN_BE_DISABLED = "access_domain, pool or address"
 _KINDS = "|".join([_ANY_THAT_CAN_BE_DISABLED, *SECTION_OF]).replace("_", "[_ ]")
@@ -222,4 +222,5 @@ def _just_before(text: str) -> str:
     if not text:
         return ""
     previous_letter = chr(ord(text[-1]) - 1)
-    return f"{text[:-1]}{previous_letter}\U0010ffff"
+    highest_character = "\U0010ffff"
+    return f"{text[:-1]}{previous_letter}{highest_character}"

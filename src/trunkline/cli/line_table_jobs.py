@@ -172,7 +172,7 @@ def compare(session: Session, file: File, format_: Format = "", line: Line = "")
 
 
 def _unpacked(file: Path, folder: Path) -> Path:
-    """Unpacks a compressed MaxMind database into the folder. Other files stay as they are: nodes unpack text."""
+    """Unpacks a compressed MaxMind database into the folder. Other files are not changed: nodes unpack text files."""
     if file.suffixes[-2:] != [".mmdb", ".gz"]:
         return file
     unpacked = folder / file.stem

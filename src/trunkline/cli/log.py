@@ -109,7 +109,8 @@ def _action_of(change: RecordedChange) -> str:
 def _fields(before: Mapping[str, object], after: Mapping[str, object]) -> str:
     """The names of the changed fields. Fields with their default value are missing in a body."""
     changed = sorted(name for name in {**before, **after} if before.get(name) != after.get(name))
-    is_enabled = after.get("enabled", not before.get("enabled"))  # if it is missing, it has changed to the default
+    # If `enabled` changed and is missing now, it has its default, which is the opposite of its former value.
+    is_enabled = after.get("enabled", not before.get("enabled"))
     if not is_enabled:
         changed = ["disabled" if name == "enabled" else name for name in changed]
     return ", ".join(changed)

@@ -1,8 +1,9 @@
 """Which node a command uses, and which token it may send there.
 
 A running node keeps the file `url` in its state folder locked. The file of a killed node is not locked, so no command
-and no token is sent to another program that now listens at that URL. Tokens can be in files, so that they appear
-neither in the list of processes nor in the shell's history.
+and no token is sent to another program that now listens at that URL.
+
+Tokens can be read from files, so that they appear neither in the list of processes nor in the shell's history.
 """
 
 from __future__ import annotations
@@ -59,7 +60,7 @@ class NodeAddress:
 
 
 def find_node(context: typer.Context, url: str, state: Path) -> NodeAddress:
-    """The node at `--url` or TRUNKLINE_URL, or else the one that runs with the state folder, or else the default."""
+    """The node to use: the first of `--url`, TRUNKLINE_URL, the node of the state folder, and the default URL."""
     source = context.get_parameter_source("url")
     if source and source.name in URL_ORIGINS:
         origin = f"{URL_ORIGINS[source.name]} to use the node of the state folder"
@@ -77,7 +78,7 @@ def find_node(context: typer.Context, url: str, state: Path) -> NodeAddress:
 
 
 def read_url(text: str, option: str = "--url") -> str:
-    """The URL, if it is an HTTP one; otherwise a usage error."""
+    """Returns the text if it is the URL of HTTP, HTTPS or a Unix socket; otherwise raises a usage error."""
     if text.startswith("unix:/"):
         return text
     with suppress(ValueError):
@@ -188,7 +189,7 @@ def read_token_file(path: str | Path) -> str:
 
 
 def given_token(context: typer.Context, token: str | None, from_file: str | None) -> str | None:
-    """The token of --token-file, --token or TRUNKLINE_TOKEN, in this order; a usage error for both options."""
+    """The token of --token-file, --token or TRUNKLINE_TOKEN, in this order. Giving both options is a usage error."""
     source = context.get_parameter_source("token")
     if from_file and token and source and source.name == "COMMANDLINE":
         raise typer.BadParameter("--token and --token-file exclude each other: give one of them")

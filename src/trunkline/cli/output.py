@@ -1,4 +1,4 @@
-"""Tables, colours and texts for the terminal. A colour never stands alone: a word next to it says the same."""
+"""Tables, colours and texts for the terminal. A colour is never the only signal: a word always says the same."""
 
 from __future__ import annotations
 

@@ -14,10 +14,10 @@ if TYPE_CHECKING:
     from trunkline.client import line_table
 
 SLOW_TEXT_LENGTH = 2_000_000
-"""Characters of documents that take about a second to read, so that a progress bar is useful."""
+"""A text of this many characters takes about a second to read, so a progress bar is useful."""
 
 SLOW_DOCUMENT_COUNT = 5000
-"""The number of documents that a node needs about a second for."""
+"""A node takes about a second to process this many documents."""
 
 
 @contextmanager

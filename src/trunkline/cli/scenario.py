@@ -56,7 +56,10 @@ def _command(model: type[Scenario]) -> Command:
 
 
 def _option(name: str, schema: Mapping[str, Any]) -> inspect.Parameter:
-    """An option without a default: what the user leaves out is not sent, so the node uses its own default."""
+    """The option for a parameter of a scenario.
+
+    It has no default: an option that the user leaves out is not sent, so the node uses its own default.
+    """
     settings: dict[str, Any] = {"help": _sentence(schema["description"]), "show_default": _default(schema) or False}
     if name == "name":
         return _parameter(name, Annotated[str | None, typer.Argument(metavar="NAME", **settings)])

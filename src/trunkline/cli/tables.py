@@ -159,7 +159,7 @@ FORMATS: Mapping[str, Callable[[Any], str | Text]] = {
     "ends": _iso_time,
     "channels": _channel_titles,
 }
-"""How fields of documents are formatted, if not as text."""
+"""Formatting functions by the name of a field. Other fields are shown as plain text."""
 
 COLUMNS: Mapping[str, Mapping[str, str]] = {
     "zone": {"zone": "name", "ttl": "ttl", "record sets": "records", "remark": "remark"},

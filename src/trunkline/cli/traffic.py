@@ -8,7 +8,7 @@ from trunkline.cli.output import MAX_ROWS, Output, more, table
 from trunkline.results.traffic import Load, Loads, rate_text
 
 MIN_QUERIES = 30
-"""Fewer queries say nothing about how the traffic is divided."""
+"""Fewer queries than this say nothing about how the traffic is divided."""
 
 
 def render_loads(loads: Loads) -> Output:

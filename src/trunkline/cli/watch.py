@@ -38,7 +38,7 @@ def watch(session: Session, show: Callable[[], None], *, is_repeated: bool) -> N
         show()
         return
     in_place = session.terminal.is_terminal and not session.as_json
-    # Live changes what its console prints, so it gets a console of its own.
+    # Rich's Live changes what its console prints, so it gets a console of its own.
     live = Live(console=terminal(), auto_refresh=False) if in_place else None
     with suppress(KeyboardInterrupt), live or nullcontext():
         for output in _outputs(session.client, show):
