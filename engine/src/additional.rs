@@ -51,6 +51,8 @@ impl<'w, 'r, 'm> AdditionalSection<'w, 'r, 'm> {
     /// The addresses of name servers below their own zone `cut` are required: without them the delegation cannot be
     /// followed (RFC 9471).
     pub fn add(&mut self, set: &PlacedRecords<'w, '_>, cut: Option<&[u8]>) {
+        // Where the host's name begins in the record's data: after the preference of MX, and after the
+        // priority, weight and port of SRV.
         let name_offset = match set.kind {
             kind::NS => 0,
             kind::MX => 2,
@@ -73,13 +75,15 @@ impl<'w, 'r, 'm> AdditionalSection<'w, 'r, 'm> {
         }
     }
 
+    /// Adds the addresses of the targets of SVCB or HTTPS records, and follows aliases.
     fn add_services(&mut self, set: &PlacedRecords<'w, '_>, aliases_left: usize) {
+        // The target follows the two bytes of the priority.
         for (record, target, at) in set.targets(2) {
             // Priority 0 marks an alias.
             let is_alias = u16_at(record, RECORD_HEAD_LENGTH) == Some(0);
             let (name, at) = match target.as_wire() {
-                // An alias to the root means that the service does not exist (RFC 9460 section 2.5.1). Otherwise the
-                // root stands for the owner (section 2.5.2).
+                // `[0]` is the root. An alias to the root means that the service does not exist (RFC 9460
+                // section 2.5.1). In other records the root stands for the owner (section 2.5.2).
                 [0] if is_alias => continue,
                 [0] => (set.name, set.at),
                 name => (name, at),

@@ -47,7 +47,9 @@ pub struct Cookie {
 
 impl Cookie {
     /// Checks the data of a cookie option from `address` at `now` (seconds since 1970). The first secret is the
-    /// current one, the others are previous ones. Malformed if the length is invalid.
+    /// current one, the others are previous ones.
+    ///
+    /// Returns nothing if there is no secret, and `Malformed` if the length is invalid.
     pub fn check(
         secrets: &[Secret],
         option: &[u8],
@@ -71,6 +73,8 @@ impl Cookie {
                 let secret_index = secrets
                     .iter()
                     .position(|secret| was_made_with(secret, received, address));
+                // A valid cookie is returned unchanged only if it is young and was made with the current
+                // secret (index 0).
                 match secret_index {
                     Some(0) if is_recent && age <= RENEWAL_AGE => (Validity::Valid, *received),
                     Some(_) if is_recent => (Validity::Valid, new_cookie()),

@@ -25,7 +25,8 @@ pub enum Overload {
 #[derive(Debug, Default)]
 #[repr(align(128))]
 pub struct Counts {
-    /// Responses by transport, then without and with steered records, then by response code.
+    /// The numbers of responses. The indexes are the transport, whether the response has steered records (0
+    /// or 1), and the response code.
     codes: [[[AtomicU64; CODE_COUNT]; 2]; TRANSPORT_COUNT],
     dropped: [AtomicU64; TRANSPORT_COUNT],
     truncated: AtomicU64,
@@ -44,7 +45,7 @@ pub struct Counts {
 }
 
 impl Counts {
-    /// Counts a message and its outcome; none means that it was not answered.
+    /// Counts a message and its outcome. A message without an outcome was not answered.
     pub fn count(&self, transport: Transport, outcome: Option<Outcome>) {
         let transport = transport as usize;
         let Some(outcome) = outcome else {

@@ -41,7 +41,7 @@ impl Datagram {
         self.kind = Kind::Query;
     }
 
-    /// Copies a query into the buffer. One that is too long is cut off.
+    /// Copies a query into the buffer. A query that is too long is cut off.
     pub fn set_query(&mut self, message: &[u8]) {
         let length = message.len().min(MAX_QUERY_LENGTH);
         self.buffer[..length].copy_from_slice(&message[..length]);

@@ -11,8 +11,9 @@ const FAILURE: [u8; 3] = [3, 0, 0];
 /// The first private address: 255.255.0.0.
 const PRIVATE: u32 = 0xFFFF_0000;
 
-/// One zone with a CNAME, a delegation and steered names. The address `ranges` alternate between the two answers of
-/// each name. Only 255.255.0.0/16 is private: client subnets in it are ignored.
+/// One zone with a CNAME, a delegation and steered names. The IPv4 addresses are divided into `ranges`
+/// ranges, which alternate between the two answers of each name. Only 255.255.0.0/16 is private: client
+/// subnets in it are ignored.
 ///
 /// `www` and the wildcard have addresses. `names` answers address queries with a CNAME to one of two names, in
 /// rotation. `to` is a steered CNAME to `www`. The second answer of `fails`, and of the CNAME `shut`, is SERVFAIL.
@@ -25,6 +26,7 @@ pub fn example(ranges: u32) -> Result<Arc<Published>, Unreadable> {
         [1, 2].map(|last| pool(false, &[[192, 0, last, 0], [192, 0, last, 1], [192, 0, last, 2]]));
     let names = pool(true, &[&mail, &www]);
     let alias = pool(false, &[&www]);
+    // Type 1 is A, and type 5 is CNAME.
     steps.extend(steered(b"www", 1, &addresses));
     steps.extend(steered(b"*", 1, &addresses));
     steps.extend(steered(b"names", 1, &[names.clone(), names]));
@@ -42,8 +44,11 @@ pub fn change_of(steps: &[u8]) -> Vec<u8> {
     [b"TKLN\x02\x00\x00\x00", &length, steps].concat()
 }
 
+/// The steps "classes" (1) and "private" (10): the ranges alternate between the classes 0 and 1, and class 2
+/// is private.
 fn client_classes(ranges: u32) -> Vec<u8> {
     let mut step = vec![1];
+    // The numbers of classes, of IPv4 ranges and of IPv6 ranges.
     for number in [3, ranges + 1, 1] {
         step.extend(number.to_le_bytes());
     }
@@ -52,11 +57,13 @@ fn client_classes(ranges: u32) -> Vec<u8> {
     let classes = (0..ranges).map(|n| n as u16 % 2).chain([2]);
     step.extend(starts.flat_map(u32::to_le_bytes));
     step.extend(classes.flat_map(u16::to_le_bytes));
+    // The only IPv6 range starts at `::` and has class 0.
     step.extend([0; 16 + 2]);
     step.extend([10, 2, 0]);
     step
 }
 
+/// The step "put zone" (3) with four names. Each has one record with a TTL of 60 s: SOA, CNAME, NS and A.
 fn zone() -> Vec<u8> {
     let mut soa = [b"\x02ns".as_slice(), ORIGIN, b"\x01h", ORIGIN].concat();
     soa.extend([0; 20]);
@@ -80,15 +87,18 @@ fn zone() -> Vec<u8> {
     step
 }
 
+/// The step "plan" (5) for three classes. Class 1 gets the second answer and the line `cn`; the others get
+/// the first answer and the line `default`.
 fn plan() -> Vec<u8> {
     b"\x05\x03\x00\x00\x00\x00\x00\x01\x00\x00\x00\x00\x00\x01\x00\x00\x00\x02\x00\x07default\x02cn".to_vec()
 }
 
-/// Two answers of this type, with a TTL of 60 s.
+/// The step "steer" (6): two answers of this type, with a TTL of 60 s.
 fn steered(label: &[u8], kind: u16, answers: &[Vec<u8>; 2]) -> Vec<u8> {
     let mut step = vec![6];
     step.extend(name(label));
     step.extend(kind.to_le_bytes());
+    // The TTL, the index of the plan, and the number of answers.
     step.extend(b"\x3c\x00\x00\x00\x00\x00\x00\x00\x02\x00");
     step.extend(answers.concat());
     step
@@ -96,6 +106,7 @@ fn steered(label: &[u8], kind: u16, answers: &[Vec<u8>; 2]) -> Vec<u8> {
 
 /// An answer with one pool, whose members rotate.
 fn pool(cname: bool, rdatas: &[impl AsRef<[u8]>]) -> Vec<u8> {
+    // A list with one group, then the start of that group: whether it has CNAMEs, and 1 for rotation.
     let mut answer = vec![0, 1, 0, u8::from(cname), 1];
     answer.extend((rdatas.len() as u16).to_le_bytes());
     for rdata in rdatas {
@@ -108,7 +119,7 @@ fn rdata_of(rdata: &[u8]) -> Vec<u8> {
     [&(rdata.len() as u16).to_le_bytes(), rdata].concat()
 }
 
-/// A name with one label below the origin (or the origin itself, if empty), after its length.
+/// The name with this label below the origin, preceded by its length. An empty label gives the origin itself.
 fn name(label: &[u8]) -> Vec<u8> {
     let first = [&[label.len() as u8], label].concat();
     let whole = if label.is_empty() {

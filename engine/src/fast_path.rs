@@ -45,7 +45,8 @@ const OPT_START: u64 = (kind::OPT as u64) << 40;
 const OPT_TYPE_AND_VERSION: u64 = 0xFFFF_FF00_0000_FF00;
 /// In the first eight bytes of an OPT record: the flag DO, which the response has in common with the query.
 const OPT_DO: u64 = 0x80;
-/// A client subnet option with 24 bits of IPv4, up to its address: code, length, family, prefix, scope.
+/// The first eight bytes of a client subnet option for an IPv4 /24: code, length 7, family 1, prefix 24 and
+/// scope 0.
 const SUBNET_OF_24: u64 = (option::CLIENT_SUBNET as u64) << 48 | 7 << 32 | 1 << 16 | 24 << 8;
 /// The offset of the byte with the flag DO in an OPT record.
 const OPT_FLAGS_AT: usize = 7;
@@ -57,8 +58,8 @@ const MAX_OPT_LENGTH: usize = OPT_HEADER_LENGTH + Subnet::MAX_LENGTH;
 /// A query that the fast path can answer.
 #[derive(Debug, Clone, Copy)]
 struct SimpleQuery {
-    /// The address that selects the answer: that of the client subnet, or the source address if there is none or it
-    /// is empty.
+    /// The address that selects the answer: the client subnet, or the source address if the subnet is missing
+    /// or empty.
     address: Ip,
     /// There is a client subnet that is not empty.
     has_subnet: bool,
@@ -76,9 +77,11 @@ impl SimpleQuery {
         let rest: &[u8; TYPE_AND_CLASS_LENGTH + MAX_OPT_LENGTH] =
             query.buffer.get(name_end..)?.first_chunk()?;
         let (question, opt) = rest.split_first_chunk()?;
+        // The type in the upper half, the class in the lower one.
         let question = u32::from_be_bytes(*question);
         let (front, after_front) = query.buffer.split_first_chunk()?;
-        // The number of authority records in the upper half, of additional records in the lower one.
+        // The number of authority records in the upper half, the number of additional records in the lower
+        // one.
         let other_records = u32::from_be_bytes(*after_front.first_chunk()?);
         let has_one_question = u64::from_be_bytes(*front) & OPCODE_AND_COUNTS == ONE_QUESTION;
         let class = question as u16;
@@ -86,6 +89,7 @@ impl SimpleQuery {
             return None;
         }
         let question_end = name_end + TYPE_AND_CLASS_LENGTH;
+        // The question must be followed by nothing, or by one additional record: the OPT record.
         let subnet = match (other_records, query.length().checked_sub(question_end)?) {
             (0, 0) => None,
             (1, length) => read_opt(opt.first_chunk()?, length)?,
@@ -111,7 +115,9 @@ fn read_opt(opt: &[u8; MAX_OPT_LENGTH], length: usize) -> Option<Option<Ip>> {
     if !is_opt_of_version_0 || OPT_HEADER_LENGTH + options_length != length {
         return None;
     }
-    // The most common form is compared as a whole. The last four bytes are the scope, which is 0, and the network.
+    // The most common option, an IPv4 /24 of 11 bytes, is compared as a whole. Its last four bytes are the
+    // scope, which is 0, and three bytes of the address. The shift turns these into the first address of the
+    // network.
     let front = u64::from_be_bytes(*options.first_chunk()?);
     let network = options[7..].first_chunk()?;
     if options_length == 11 && front == SUBNET_OF_24 {
@@ -121,6 +127,7 @@ fn read_opt(opt: &[u8; MAX_OPT_LENGTH], length: usize) -> Option<Option<Ip>> {
     let Some((head, subnet)) = options.split_first_chunk() else {
         return options.is_empty().then_some(None);
     };
+    // The option's code and length: it must be a client subnet that fills the rest of the record.
     let expected_head = u32::from(option::CLIENT_SUBNET) << 16 | subnet.len() as u32;
     if u32::from_be_bytes(*head) != expected_head {
         return None;
@@ -163,8 +170,8 @@ impl<'s> FastPath<'s> {
         self.entry = snapshot.probable_entry(self.hash);
     }
 
-    /// Finds the steered data, unless a CNAME there takes precedence, and the part of the plan that contains the
-    /// client's address.
+    /// Finds the steered data of the name, and the part of its plan that contains the client's address. Finds
+    /// nothing if a CNAME at the name takes precedence.
     #[inline(always)]
     pub fn find(&mut self, snapshot: &'s Snapshot, query: &Datagram, counters: &NameCounters) {
         let (Some(entry), Some(simple_query)) = (self.entry, &self.query) else {
@@ -207,11 +214,13 @@ impl<'s> FastPath<'s> {
         let rotation = worker.counts.by_name.count(steered.counter_of(matched));
         let rest = records.rotated(rotation).write(&QUESTION_POINTER, rest);
         let front = header_and_question.first_chunk_mut()?;
+        // The first eight bytes of the header: id, flags, and the numbers of questions and answers.
         let id_and_rd = u64::from_be_bytes(*front) & ID_AND_RD;
         *front = (id_and_rd | AUTHORITATIVE_RESPONSE | records.count as u64).to_be_bytes();
         // The OPT record moves behind the records. Without one, or without a client subnet, some of these bytes are
         // written after the end of the message, where they are ignored.
         let do_flag = u64::from_be_bytes(*opt.first_chunk()?) & OPT_DO;
+        // The payload size is in the fourth and fifth of the OPT record's first eight bytes.
         let payload_size = u64::from(MAX_UDP_PAYLOAD) << 24;
         let moved = rest.first_chunk_mut::<MAX_OPT_LENGTH>()?;
         *moved = opt;
@@ -233,6 +242,7 @@ fn question_and_dnssec_ok(buffer: &[u8], question_end: usize) -> (&[u8], bool) {
     let has_opt = buffer.get(QUESTION_AT - 1) == Some(&1);
     let flags = buffer.get(question_end + OPT_FLAGS_AT);
     let question = buffer.get(QUESTION_AT..question_end).unwrap_or_default();
+    // DO is the highest bit of the flags.
     (question, has_opt && flags.is_some_and(|flags| flags & 0x80 != 0))
 }
 

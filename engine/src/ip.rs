@@ -2,8 +2,10 @@
 
 use std::net::IpAddr;
 
-/// An IP address as numbers, which stay in registers when functions are inlined. `IpAddr` consists of bytes: written
-/// one by one, they are slow to read as a whole, and the address of a query is passed on about ten times.
+/// An IP address as numbers, which stay in registers when functions are inlined.
+///
+/// This matters because the address of a query is passed on about ten times. `IpAddr` consists of bytes
+/// instead, and bytes that were written one by one are slow to read as a whole.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Ip {
     is_v6: bool,

@@ -15,8 +15,8 @@ pub struct Outcome {
     pub has_valid_cookie: bool,
     /// The query is signed. Python verifies it, and signs the response.
     pub signed: bool,
-    /// The offset of the name that rate limits count; see `Resolution`. It is in the question, so it is the same in
-    /// query and response.
+    /// The offset of the name that rate limits count; see `Resolution`. The name is in the question, so the
+    /// offset is the same in query and response.
     pub counts_as: u16,
     /// The name cannot be an invented one; see `Resolution`.
     pub is_listed: bool,
@@ -37,8 +37,8 @@ impl Outcome {
         }
     }
 
-    /// Whether a query for a random name from a forged address can have this result: an error, or a name that no zone
-    /// lists, such as one below a wildcard.
+    /// Whether the response may be dropped under overload, because a flood of random names from forged
+    /// addresses has such results: an error, or a name that no zone lists, such as one below a wildcard.
     pub fn is_expendable(&self) -> bool {
         !self.has_valid_cookie && (self.code != rcode::NOERROR || !self.is_listed)
     }

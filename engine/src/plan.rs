@@ -10,9 +10,10 @@
 //!                 └─ merged once: a few thousand ranges ─► answer, line, scope; small enough for the CPU caches
 //! ```
 //!
-//! Neighbouring ranges with one answer have one scope, whatever their lines, unless they are in different groups: these
-//! are clients whose answers can differ after a change of health. Some resolvers refresh an answer by asking for its
-//! scope, so they would keep one answer for all of them.
+//! Neighbouring ranges with the same answer share a scope, whatever their lines, unless they are in different
+//! groups. Groups separate clients whose answers can differ after a change of health. They must not share a
+//! scope: some resolvers refresh an answer by querying for its scope, and would keep one answer for all these
+//! clients.
 
 use std::collections::HashMap;
 use std::mem;
@@ -34,7 +35,7 @@ pub struct PlanInput {
     pub line_of_class: Box<[u16]>,
     /// Codes of these lines; never empty.
     pub lines: Box<[Box<str>]>,
-    /// The index of each class's group. If it is empty, all are in one group.
+    /// The index of each class's group. If the list is empty, all classes are in one group.
     pub group_of_class: Box<[u16]>,
 }
 

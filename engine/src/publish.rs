@@ -39,7 +39,8 @@ impl Published {
         self.current.load()
     }
 
-    /// Applies a change to the current snapshot (`whole`: to an empty one) and publishes the result.
+    /// Applies a change to the current snapshot, or with `whole` to an empty snapshot, and publishes the
+    /// result.
     pub fn publish(&self, change: &[u8], whole: bool) -> Result<(), Unreadable> {
         let mut builder = self.builder();
         let current = self.current.load_full();
@@ -92,8 +93,8 @@ impl Published {
         Some(steered.lines().iter().cloned().zip(counts).collect())
     }
 
-    /// The `max_count` most requested steered names in no order, with type and number of queries, and the sum of all
-    /// other names.
+    /// The `max_count` most queried steered names, unsorted, each with its type and number of queries. The
+    /// second value is the number of queries for all other names.
     pub fn top_names(&self, max_count: usize) -> (Vec<(Vec<u8>, u16, u64)>, u64) {
         let current = self.current.load_full();
         let reader = self.counters.reader();
@@ -123,7 +124,8 @@ impl Published {
     }
 }
 
-/// Frees the old snapshot in this thread if possible. A serving thread would delay its answers meanwhile.
+/// Waits briefly until no other thread uses the old snapshot, so that this thread frees it. A serving thread
+/// that had to free it would delay its answers.
 fn release(old: Arc<Snapshot>) {
     for _ in 0..MAX_RELEASE_ATTEMPTS {
         if Arc::strong_count(&old) == 1 {

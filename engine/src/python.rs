@@ -344,7 +344,8 @@ impl Engine {
         )
     }
 
-    /// The most requested steered names: name, type and number of queries; and the sum of all others.
+    /// The most queried steered names, each with its type and number of queries, and the sum for all other
+    /// names.
     #[allow(clippy::type_complexity)]
     fn top_names(&self, py: Python<'_>, most: usize) -> (Vec<(Vec<u8>, u16, u64)>, u64) {
         py.detach(|| self.published.top_names(most))

@@ -80,7 +80,7 @@ impl LogEntry {
     }
 }
 
-/// The entries of all threads. Serving threads never wait for it.
+/// The entries of all threads. Serving threads never wait for the log's lock.
 #[derive(Debug, Default)]
 pub struct QueryLog {
     waiting: Mutex<Vec<LogEntry>>,
@@ -113,7 +113,7 @@ impl QueryLog {
 #[derive(Debug)]
 pub struct Sampler {
     rng: Rng,
-    /// N; 0 if no query is logged.
+    /// One query in this many is logged; 0 if no query is logged.
     one_in: u32,
     /// The number of queries up to and including the next logged one; 1 if the next query is logged.
     countdown: u64,
@@ -135,7 +135,7 @@ impl Default for Sampler {
 }
 
 impl Sampler {
-    /// Logs one query in `one_in` from now on; 0: none.
+    /// Logs one query in `one_in` from now on; with 0, no query is logged.
     pub fn set_rate(&mut self, one_in: u32) {
         if one_in != self.one_in {
             self.one_in = one_in;
@@ -190,8 +190,8 @@ impl Sampler {
         self.line = None;
     }
 
-    /// Every interval up to twice the mean is equally likely, so that periodic queries are not always logged, or
-    /// never.
+    /// A random number of queries until the next logged one, from 1 to just below twice the mean. With a
+    /// fixed interval, a periodic query could be logged every time, or never.
     fn interval(&mut self) -> u64 {
         match self.one_in {
             0 => NEVER,

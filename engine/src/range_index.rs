@@ -46,8 +46,8 @@ impl Candidates {
 /// Indexes IPv4 addresses by their first bits.
 #[derive(Debug)]
 pub struct V4Index {
-    /// For each prefix, the index of the first address with this prefix or a higher one; then the number of
-    /// addresses.
+    /// For each prefix, the index of the first address with this prefix or a higher one. The last element is
+    /// the number of addresses.
     first_with_prefix: Box<[u32]>,
     /// The number of bits after the prefix.
     shift: u32,
@@ -71,9 +71,10 @@ impl Address for u32 {
         let shift = u32::BITS - prefix_bits;
         let mut first_with_prefix = Vec::with_capacity((1 << prefix_bits) + 1);
         for (number, address) in ascending.enumerate() {
-            // As u64, because without prefix bits the shift is by all 32 bits.
+            // The shift is done in u64, because an index without prefix bits shifts by all 32 bits.
             let prefix = (u64::from(address) >> shift) as usize;
-            // Fills in this prefix, and those before it that no address has. If the prefix is known, nothing changes.
+            // Adds this prefix, and earlier prefixes that have no address. If the prefix is already listed,
+            // nothing changes.
             first_with_prefix.resize(first_with_prefix.len().max(prefix + 1), number as u32);
         }
         first_with_prefix.resize((1 << prefix_bits) + 1, count as u32);
@@ -93,8 +94,8 @@ impl Address for u32 {
     }
 }
 
-/// Indexes every fourth IPv6 address by its upper half, in which most addresses differ. A search tree, because IPv6
-/// addresses are too unevenly distributed for a table of prefixes.
+/// Indexes every fourth IPv6 address by its upper half, in which most addresses differ. The index is a search
+/// tree, because IPv6 addresses are too unevenly distributed for a table of prefixes.
 #[derive(Debug)]
 pub struct V6Index {
     upper: SearchTree,

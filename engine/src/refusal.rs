@@ -34,7 +34,8 @@ impl Refusal {
         }
     }
 
-    /// The error for a question with another class, for a zone transfer, or for a type that is no type of data.
+    /// The error for a question with an unsupported class, for a zone transfer, or for a type that is not a
+    /// data type.
     pub fn of_question(question: &Question) -> Option<Self> {
         match question.class {
             CLASS_IN => Self::of_kind(question.kind),
@@ -48,6 +49,7 @@ impl Refusal {
         match kind {
             kind::AXFR | kind::IXFR => Some(Self::with_reason(rcode::REFUSED, NOT_SUPPORTED)),
             0 | kind::OPT | kind::NXNAME => Some(Self::with_reason(rcode::FORMERR, INVALID_TYPE)),
+            // The remaining meta types and query types (RFC 6895 section 3.1), except ANY.
             129..=254 => Some(Self::with_reason(rcode::NOTIMP, NOT_SUPPORTED)),
             _ => None,
         }

@@ -24,7 +24,8 @@ const OPCODE_QUERY: u8 = 0;
 const OPCODE_NOTIFY: u8 = 4;
 const OPCODE_UPDATE: u8 = 5;
 
-/// The kinds of requests that some zone uses. The engine answers all others with an error.
+/// The kinds of requests that some zone uses, one bit for each. The engine answers all other kinds with an
+/// error.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct RequestKinds(pub u8);
 
@@ -57,7 +58,7 @@ impl RequestKinds {
     }
 }
 
-/// The kind of request that a message with opcode QUERY is; 0 if the engine answers it.
+/// The bit in `RequestKinds` for a message with opcode QUERY; 0 if the engine answers the message.
 fn kind_of_query(message: &[u8], transport: Transport) -> u8 {
     let question = skip(message, QUESTION_AT).and_then(|end| Question::read(message, end));
     match question {
@@ -83,7 +84,8 @@ pub struct DatagramRequest {
     pub return_path: ReturnPath,
 }
 
-/// A connection on which a request arrived. Python answers it, and all that follows.
+/// A connection on which a request arrived. Python answers the request, and all later messages on the
+/// connection.
 pub struct ConnectionRequest {
     /// The open connection.
     pub stream: OwnedFd,

@@ -181,7 +181,7 @@ impl Query<'_> {
             );
         };
         let type_class_and_ttl = [0, kind::TXT as u8, 0, CLASS_CH as u8, 0, 0, 0, 0];
-        // The data of a TXT record is a string after a byte with its length.
+        // The data of a TXT record is a length byte, followed by the text.
         let length = text.len() as u8;
         let data_length = (u16::from(length) + 1).to_be_bytes();
         let record = [&type_class_and_ttl[..], &data_length, &[length], text].concat();

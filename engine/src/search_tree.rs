@@ -57,12 +57,14 @@ impl SearchTree {
     pub fn last_up_to(&self, bound: u64) -> usize {
         let mut at = 0;
         for (height, level) in self.levels.iter().enumerate().rev() {
+            // The number of valid indexes: numbers in the lowest level, and otherwise nodes of the level
+            // below.
             let index_count = match height {
                 0 => self.length,
                 _ => self.levels[height - 1].len(),
             };
             let index_below = at * NUMBERS_PER_NODE + level[at].last_up_to(bound);
-            // The padding of the last node is no valid index.
+            // The search may have ended in the padding of the last node.
             at = index_below.min(index_count - 1);
         }
         at

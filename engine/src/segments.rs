@@ -5,8 +5,10 @@ use prefetch_index::prefetch_index;
 use crate::client_classes::Ranges;
 use crate::range_index::{Address, Candidates};
 
-/// Marks segments of private addresses, in place of an answer and a line: a client subnet with such an address says
-/// nothing about the client, so the source address of the query decides. No answer or line has this index.
+/// Marks segments of private addresses, in place of the index of an answer or a line. No answer or line has
+/// this index.
+///
+/// A private client subnet says nothing about the client, so the source address of the query decides.
 const PRIVATE: u16 = u16::MAX;
 
 /// What a plan contains for a client class: the indexes of its group, its answer and its line. They are one number, so
@@ -62,7 +64,7 @@ pub struct Match {
 
 /// An address range with one answer and one line. It ends where the next one starts.
 ///
-/// Packed: otherwise a third of it would be padding for IPv6.
+/// The struct is packed, because with an IPv6 address a third of it would otherwise be padding.
 #[derive(Debug, Clone, Copy)]
 #[repr(C, packed(4))]
 struct Segment<A> {
@@ -180,7 +182,7 @@ pub fn join_private<A: Address>(entry: ClassEntry, ranges: &mut [MergedRange<A>]
     }
 }
 
-/// The index of the first range, and of each range whose entry differs from that of the range before.
+/// The index of the first range, and of each range whose entry differs from the previous range's.
 ///
 /// Every index is written, and the next one overwrites it if it is not a change point. An `if` would be an
 /// unpredictable branch, and several times slower.

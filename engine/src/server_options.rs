@@ -5,7 +5,8 @@ use crate::requests::RequestKinds;
 /// A secret for server cookies (RFC 9018 section 4.4).
 pub type Secret = [u8; 16];
 
-/// Everything is off by default. Texts have at most 255 bytes; an empty one is not sent.
+/// The settings for all clients. Everything is off by default. Texts have at most 255 bytes; an empty one is
+/// not sent.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ServerOptions {
     /// The name server identifier, for queries with NSID (RFC 5001).
@@ -21,7 +22,7 @@ pub struct ServerOptions {
     pub tcp_idle: u16,
     /// Whether errors are sent with a reason (RFC 8914).
     pub extended_errors: bool,
-    /// Logs one query in so many; 0: none.
+    /// One query in this many is logged; 0 if no query is logged.
     pub query_log: u32,
     /// The messages that Python answers.
     pub requests: RequestKinds,

@@ -62,7 +62,7 @@ pub fn complete(
             part.signer = None;
         }
     }
-    // Each section keeps its order.
+    // The sort is stable, so the record sets within a section keep their order.
     parts.sort_by_key(|part| part.set.section as usize);
     let needed_parts = parts.iter().filter(|part| part.is_needed);
     let needed_length: usize = needed_parts.map(Part::length).sum();
@@ -127,7 +127,7 @@ impl<'a> Part<'a> {
         }
     }
 
-    /// The length in bytes, if the owner name is a pointer.
+    /// The length of the records and their signatures in bytes, if the owner name is a pointer (2 bytes).
     fn length(&self) -> usize {
         let records: usize = if self.is_hidden {
             0
@@ -137,14 +137,15 @@ impl<'a> Part<'a> {
         records + self.signatures_length()
     }
 
-    /// The length of its signatures in bytes, if the owner name is a pointer.
+    /// The length of the signatures in bytes, if the owner name is a pointer (2 bytes).
     fn signatures_length(&self) -> usize {
         let length = |zone: &Zone| zone.keys().len() * (2 + record_length(zone.origin()));
         self.signer.map_or(0, length)
     }
 }
 
-/// Adds the proof that there are no such records, or the DS records of a delegation, or the proof that it has none.
+/// Adds an NSEC record to a negative answer. Adds the DS records to a delegation, or the proof that it has
+/// none.
 fn prove<'a>(
     snapshot: &'a Snapshot,
     request: Request,
@@ -176,6 +177,8 @@ fn prove<'a>(
         rcode::NXDOMAIN => NO_NAME.to_vec(),
         _ => types_at(snapshot, zone, name.as_wire(), request.kind),
     };
+    // Without the flag CO, a name that does not exist gets NOERROR, because the NSEC record has it as its
+    // owner.
     if !request.compact_ok {
         resolution.code = rcode::NOERROR;
     }
@@ -191,8 +194,9 @@ fn prove<'a>(
     }
 }
 
-/// Without the addresses of name servers below their own zone `cut`, the delegation cannot be followed (RFC 9471).
-/// They are not signed even if we host that zone too, because its own records may differ.
+/// Marks the addresses of name servers below their own zone `cut` as required: without this glue the
+/// delegation cannot be followed (RFC 9471). Glue is not signed even if we host the delegated zone too,
+/// because that zone's own records may differ.
 fn require_glue(cut: &[u8], parts: &mut [Part<'_>]) {
     for part in parts {
         if part.set.section == Section::Additional && is_within(part.set.owner.as_wire(), cut) {
@@ -224,7 +228,8 @@ fn write(
     response: &mut Response<'_>,
     worker: &mut Worker,
 ) -> bool {
-    // Parts of the unsigned response, and where they begin now.
+    // Byte ranges of the unsigned response, each with its offset in the new one. Compression pointers are
+    // adjusted with this list.
     let mut moved: Vec<(Range<usize>, usize)> = vec![(0..request.question_end, 0)];
     for part in parts {
         let set = &part.set;
@@ -259,7 +264,8 @@ fn write(
     !response.truncated()
 }
 
-/// The RRSIG records of a part, one for each key of its zone. Returns nothing if there are too many to make.
+/// The RRSIG records of a part, one for each key of its zone. Returns nothing if the limit of new signatures
+/// is reached.
 fn sign(snapshot: &Snapshot, request: Request, part: &Part<'_>, worker: &mut Worker) -> Option<Vec<Vec<u8>>> {
     let Some(zone) = part.signer else {
         return Some(Vec::new());

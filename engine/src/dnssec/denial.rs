@@ -25,7 +25,8 @@ pub fn types_at(snapshot: &Snapshot, zone: &Zone, name: &[u8], queried_kind: u16
     } else if let Some(data) = snapshot.find(zone, name) {
         types = types_of(data, queried_kind);
     }
-    // A steered name may have no record of the type, or no CNAME, for this client only.
+    // Other clients of a steered name may get the queried type, or a CNAME. This client got neither, so its
+    // proof must not list them.
     let may_have_cname = kind::coexists_with_cname(queried_kind) && !is_origin;
     types.retain(|&kind| kind != queried_kind && (may_have_cname || kind != kind::CNAME));
     types.extend([kind::RRSIG, kind::NSEC]);
@@ -43,8 +44,9 @@ fn types_of(data: NameData<'_>, queried_kind: u16) -> Vec<u16> {
     };
     for steered in steered_node.iter() {
         types.push(steered.kind());
-        // Without CNAME, resolvers would deny other types from this record (RFC 8198). With it, validators do not
-        // accept the record as a proof that there is no KEY.
+        // If some clients get a CNAME, the list must have CNAME: otherwise resolvers would use this NSEC
+        // record to deny other types (RFC 8198). Queries for KEY are the exception, because validators would
+        // then reject the proof.
         if steered.has_alias() && queried_kind != kind::KEY {
             types.push(kind::CNAME);
         }
@@ -67,14 +69,17 @@ pub fn nsec(zone: &Zone, name: &[u8], types: &[u16]) -> Option<Vec<u8>> {
     Some([&head[..], &rdata].concat())
 }
 
-/// The name that follows in canonical order (RFC 4034 section 6.1), so that the NSEC record covers no other one.
+/// The name that follows `name` in canonical order (RFC 4034 section 6.1), so that the NSEC record covers
+/// only `name`.
 fn next_name(name: &[u8]) -> Option<Name> {
+    // The next name is the first one below `name`: it has one more label, which consists of a zero byte.
     Name::joined(b"\x01\x00", name).or_else(|| {
-        // There is no space for another label, so no name is below this one: the last letter of its label changes.
+        // There is no space for another label, so no name is below this one. Increment the last byte of its
+        // first label.
         let mut next = name.to_vec();
         let last = next.get_mut(usize::from(*name.first()?))?;
         *last = match *last {
-            b'@' => b'[', // names are compared in lower case
+            b'@' => b'[', // skips `A` to `Z`, because names are compared in lower case
             letter => letter.checked_add(1)?,
         };
         Name::from_wire(&next).ok()
@@ -86,6 +91,8 @@ fn bitmap(types: &[u16]) -> Vec<u8> {
     let mut sorted = types.to_vec();
     sorted.sort_unstable();
     let mut bitmap = Vec::new();
+    // The high byte of a type is the number of its block, and the low byte the number of its bit, from the
+    // left.
     for block in sorted.chunk_by(|kind, next| kind >> 8 == next >> 8) {
         let mut bits = [0u8; 32];
         let mut length = 0;
@@ -94,6 +101,7 @@ fn bitmap(types: &[u16]) -> Vec<u8> {
             bits[usize::from(low / 8)] |= 0x80 >> (low % 8);
             length = low / 8 + 1;
         }
+        // A block is written as its number, its length, and its bytes up to the last one that is not zero.
         bitmap.extend([(block[0] >> 8) as u8, length]);
         bitmap.extend(&bits[..usize::from(length)]);
     }

@@ -9,7 +9,7 @@ use crate::error::Unreadable;
 pub const ALGORITHM: u8 = 13;
 /// The length of a signature in bytes.
 pub const SIGNATURE_LENGTH: usize = 64;
-/// Precedes the coordinates of a point that is not compressed.
+/// The byte that precedes the coordinates of an uncompressed point of the curve.
 const UNCOMPRESSED: u8 = 4;
 
 /// Two numbers of 32 bytes each.

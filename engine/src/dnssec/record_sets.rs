@@ -8,6 +8,7 @@ use crate::wire::record::record_end;
 use crate::wire::response::Section;
 use crate::wire::u16_at;
 
+/// The two highest bits of a byte, which mark a compression pointer. The 14 bits after them are the offset.
 const POINTER: u8 = 0xC0;
 
 /// Records with the same name and type.

@@ -29,13 +29,14 @@ pub struct SignedData {
 }
 
 impl SignedData {
-    /// For a record set of the zone `signer`. Both names are in lower case. `records` is not empty, and each record has
-    /// type, class, TTL, length and data. `now` is in seconds since 1970.
+    /// The data for a record set of the zone `signer`. `signer` and `owner` are in lower case. `records` is
+    /// not empty, and each record has type, class, TTL, length and data. `now` is in seconds since 1970.
     pub fn new(signer: &[u8], owner: &[u8], records: &[Cow<'_, [u8]>], now: u32) -> Option<Self> {
         let (head, _) = records.first()?.split_first_chunk::<RECORD_HEAD_LENGTH>()?;
         let [kind_high, kind_low, _, _, ttl @ .., _, _] = *head;
         let kind = u16::from_be_bytes([kind_high, kind_low]);
-        // The day begins at another time for each name, so that not all signatures expire at the same time.
+        // The day begins at a different time for each name, so that not all signatures expire at the same
+        // time.
         let shift_of_name = NameHash::of(owner).bucket() as u32 % DAY;
         let time_of_day = now.wrapping_add(shift_of_name) % DAY;
         let start_of_day = now.wrapping_sub(time_of_day);
@@ -58,6 +59,7 @@ impl SignedData {
         rdatas.dedup();
         for rdata in rdatas {
             bytes.extend(owner);
+            // Type, class and TTL: the head without the two bytes of the length.
             bytes.extend(&head[..RECORD_HEAD_LENGTH - 2]);
             bytes.extend((rdata.len() as u16).to_be_bytes());
             bytes.extend(rdata.iter());
@@ -75,7 +77,8 @@ impl SignedData {
         &self.bytes
     }
 
-    /// The RRSIG record with the signature of the last key, without its owner name.
+    /// The RRSIG record with this signature, without its owner name. It has the key tag from the last call of
+    /// `for_key`.
     pub fn record(&self, signature: &Signature) -> Vec<u8> {
         let length = self.rrsig_length + SIGNATURE_LENGTH;
         let head = record_head(kind::RRSIG, self.ttl, length as u16);
@@ -100,6 +103,7 @@ fn labels(name: &[u8]) -> u8 {
 
 /// The data with its names in lower case, for the types of RFC 4034 section 6.2.
 fn canonical(kind: u16, rdata: &[u8]) -> Cow<'_, [u8]> {
+    // The part of the data that consists of names.
     let names = match kind {
         // NS, MD, MF, CNAME, MB, MG, MR, PTR, MINFO, RP, DNAME
         2..=5 | 7..=9 | 12 | 14 | 17 | 39 => 0..rdata.len(),
@@ -116,7 +120,7 @@ fn canonical(kind: u16, rdata: &[u8]) -> Cow<'_, [u8]> {
     match rdata.get(names.clone()) {
         Some(bytes) if bytes.iter().any(u8::is_ascii_uppercase) => {
             let mut changed = rdata.to_vec();
-            // Bytes with the length of a label are at most 63, so they are not changed.
+            // The length bytes of labels are at most 63, so they are no letters and stay unchanged.
             changed[names].make_ascii_lowercase();
             changed.into()
         }

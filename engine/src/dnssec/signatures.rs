@@ -35,7 +35,7 @@ pub enum Purpose {
 pub struct Signatures {
     known: Cache,
     invented: Cache,
-    /// Its key is random, so nobody can find data with the same hash as other data.
+    /// The hasher has a random key, so an attacker cannot find data with the same hash as other data.
     hasher: SipHasher24,
     /// The last second in which signatures for invented names were made.
     counted_second: u32,
@@ -103,6 +103,7 @@ impl Cache {
         }
     }
 
+    /// The first of the `SLOTS_PER_SET` consecutive slots in which this hash can be stored.
     fn first_slot(&self, hash: u128) -> usize {
         hash as usize % (self.size / SLOTS_PER_SET) * SLOTS_PER_SET
     }

@@ -12,8 +12,8 @@ pub struct Limits {
     pub identical: u32,
     /// All responses per second over UDP; 0: unlimited.
     pub all: u32,
-    /// One in so many responses above a limit is truncated instead of dropped, so that the client retries over TCP;
-    /// 0: all are dropped.
+    /// Above a limit, one response in `slip` is truncated instead of dropped, so that the client retries over
+    /// TCP; 0: all are dropped.
     pub slip: u32,
     /// TCP connections, over all networks.
     pub connections: u32,

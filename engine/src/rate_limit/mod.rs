@@ -1,8 +1,8 @@
 //! Response rate limiting: nobody can use the server to flood a victim by sending queries with a forged source
 //! address.
 //!
-//! Each response takes a token from two buckets: one for identical responses to the same network, as in BIND, NSD and
-//! Knot DNS, and one for all responses to it.
+//! Each response takes a token from two buckets of the client's network: one for identical responses, as in
+//! BIND, NSD and Knot DNS, and one for all responses.
 
 pub mod limits;
 pub mod token_buckets;
@@ -23,7 +23,8 @@ use crate::wire::{rcode, u16_at};
 
 /// The flag AA in the third byte of a message.
 const AUTHORITATIVE: u8 = 0x04;
-/// Sets the bit that makes ASCII letters lower case. Other bytes that this makes equal do not occur in real names.
+/// In each of eight bytes, the bit that makes an ASCII letter lower case. Setting it also makes some other
+/// bytes equal, but these do not occur in real names.
 const LOWER_CASE: u64 = 0x2020_2020_2020_2020;
 
 /// What to do with a response.
@@ -68,10 +69,11 @@ enum Class {
 }
 
 impl Class {
-    /// Enough for the number of any class.
+    /// The number of bits that a class takes in a hash key.
     const BITS: u32 = 3;
 
     fn of(response: &[u8], code: u8) -> Self {
+        // The header has the number of answers at offset 6, and the flag AA at offset 2.
         let answers = u16_at(response, 6).unwrap_or(0);
         let authoritative = response.get(2).is_some_and(|flags| flags & AUTHORITATIVE != 0);
         match code {
@@ -102,7 +104,7 @@ pub struct Limiter {
 impl Limiter {
     /// Begins a batch of responses. Returns whether responses are limited.
     ///
-    /// The clock is read only if they are. It must be monotonic.
+    /// `clock` must be monotonic. It is read only if responses are limited.
     #[inline(always)]
     pub fn begin_batch(&mut self, limits: &Limits, clock: impl FnOnce() -> Instant) -> bool {
         if !limits.limit_responses() {
@@ -133,7 +135,7 @@ impl Limiter {
         }
         match excess_count {
             None => Action::Send,
-            // Checked last, because it takes longest and is rarely needed.
+            // Exemptions are checked last, because that takes longest and is rarely needed.
             Some(_) if limits.exempts(address) => Action::Send,
             Some(count) if limits.slip > 0 && count % limits.slip == 0 => Action::Slip,
             Some(_) => Action::Drop,
@@ -162,6 +164,7 @@ impl Limiter {
     fn hash(&self, network: Network, class: Class, name: &[u8]) -> u64 {
         let mut hasher = self.keys.build_hasher();
         hasher.write_u64(network.number() << Class::BITS | class as u64);
+        // The name is hashed eight bytes at a time, ignoring case.
         for chunk in name.chunks(8) {
             let word = match chunk.try_into() {
                 Ok(whole) => u64::from_be_bytes(whole),

@@ -1,8 +1,8 @@
 //! Token buckets in a table of fixed size: how many responses of one kind may still be sent.
 //!
-//! A bucket is the time until which its tokens are spent. Each response moves this time forward by its cost, to at
-//! most one second ahead. A bucket that has not been used for a second is full again, which is the same as an unused
-//! one: so buckets need not be removed.
+//! A bucket is stored as the time until which its tokens are spent. Each response moves this time forward by
+//! its cost, to at most one second ahead. A bucket that has not been used for a second is full again, just
+//! like a new one, so buckets need not be removed.
 
 /// The table is organized like a CPU cache: a hash selects a set, and its bucket can be any of the four in that set.
 /// There are 65,536 buckets in all, which take one MiB for each thread that limits responses.
@@ -17,7 +17,7 @@ struct TokenBucket {
     spent_until: u64,
     /// The part of the hash that tells buckets in one set apart.
     tag: u32,
-    /// The number of responses above the limit, since the bucket has this tag.
+    /// The number of responses above the limit since the bucket got this tag.
     refused: u32,
 }
 
@@ -51,8 +51,8 @@ impl TokenBuckets {
         }
     }
 
-    /// Takes one token, which costs `cost` nanoseconds, at the time `now`. If there is none left, returns how often
-    /// that happened.
+    /// Takes one token, which costs `cost` nanoseconds, at the time `now`. Returns nothing on success. If the
+    /// bucket is empty, returns how many tokens it has refused so far.
     ///
     /// 14 bits of `hash` select a set, and 32 others are compared within the set.
     pub fn take(&mut self, hash: u64, cost: u64, now: u64) -> Option<u32> {
@@ -69,7 +69,8 @@ impl TokenBuckets {
 }
 
 impl Set {
-    /// The bucket with this tag. If there is none, it replaces the fullest bucket, which differs least from a new one.
+    /// The bucket with this tag. If there is none, a new bucket replaces the fullest one, which loses the
+    /// least state.
     fn bucket(&mut self, tag: u32) -> &mut TokenBucket {
         if let Some(index) = self.0.iter().position(|bucket| bucket.tag == tag) {
             return &mut self.0[index];

@@ -40,9 +40,9 @@ pub struct Resolution {
     pub scope: u8,
     /// Some of the records are steered.
     pub steered: bool,
-    /// The offset of the name that rate limits count. Names with the same answer count as one, so that a flood of
-    /// invented names is limited: it is the name above the wildcard, the origin of the zone that does not contain them,
-    /// the delegation or the DNAME.
+    /// The offset of the name that rate limits count. Names with the same answer count as one, so that a
+    /// flood of invented names is limited. They count as the name above their wildcard, as their delegation
+    /// or DNAME, or, for a negative answer, as the origin of the zone.
     pub counts_as: u16,
     /// The first name cannot be an invented one: it exists without a wildcard, and is not below a delegation or DNAME.
     pub is_listed: bool,
@@ -153,6 +153,7 @@ impl<'w> Walk<'w, '_> {
             targets.push(target);
             at = target_at;
         }
+        // Not even the name of the question is in a zone of ours.
         if targets.is_empty() {
             self.resolution.code = rcode::REFUSED;
             self.resolution.authoritative = false;
@@ -196,8 +197,8 @@ impl<'w> Walk<'w, '_> {
 
     /// Answers for a name that has no data: with NXDOMAIN, unless a zone of ours is at or below the name.
     fn deny_name(&mut self, step: &Step<'w, '_>) {
-        // A zone of ours exists even if this zone does not delegate it, and so do the names above it: NXDOMAIN would
-        // deny all names below (RFC 8020).
+        // The origin of a zone of ours exists even if this zone does not delegate it, and so do the names
+        // above that origin. NXDOMAIN for one of them would deny all names below it (RFC 8020).
         if !self.snapshot.hosts_at_or_below(step.name.as_wire()) {
             self.resolution.code = rcode::NXDOMAIN;
             if step.is_question() {
@@ -249,7 +250,7 @@ impl<'w> Walk<'w, '_> {
         None
     }
 
-    /// One record set of the name is enough (RFC 8482 section 4.1).
+    /// Answers a query of type ANY. One record set of the name is enough (RFC 8482 section 4.1).
     fn answer_any(&mut self, step: &Step<'w, '_>, data: NameData<'w>) -> NextName {
         let all_steered = data.steered.into_iter().flat_map(|node| node.iter());
         for steered in all_steered.filter(|steered| steered.kind() != kind::CNAME) {
@@ -293,7 +294,8 @@ impl<'w> Walk<'w, '_> {
         Some(start? + step.owner().length() + RECORD_HEAD_LENGTH)
     }
 
-    /// Answers that there are no such records, with the SOA record, which says how long that is valid (RFC 2308).
+    /// Gives a negative answer: adds the SOA record, whose TTL says how long the answer may be cached
+    /// (RFC 2308).
     fn deny(&mut self, step: &Step<'w, '_>) {
         let zone = step.zone;
         self.count_as(step, zone.origin().len());

@@ -8,8 +8,9 @@ use crate::wire::response::Section;
 use crate::wire::{kind, rcode};
 
 impl<'w> Walk<'w, '_> {
-    /// Answers with the records that are selected for this client. Returns nothing if there are none: then the name
-    /// is treated as not steered.
+    /// Answers with the records that are selected for this client. Returns `None` if there are none: then the
+    /// name is treated as not steered. `Some(None)` means that the query is answered, with no CNAME to
+    /// follow.
     #[inline(always)]
     pub(super) fn answer_steered(&mut self, step: &Step<'w, '_>, steered: &Steered) -> Option<NextName> {
         let matched = steered.find_for_client(self.client);
@@ -75,8 +76,8 @@ impl<'w> Walk<'w, '_> {
         None
     }
 
-    /// The top of a zone and zone cuts keep their records: without them the zone could not be found (RFC 1912 section
-    /// 2.4).
+    /// Whether a steered CNAME may answer at this name. A zone's apex and zone cuts keep their records:
+    /// without them the zone could not be found (RFC 1912 section 2.4).
     fn may_answer_with_cname(&self, step: &Step<'w, '_>, data: NameData<'w>) -> bool {
         let is_cut = data.zone_node.is_some_and(|node| node.find(kind::NS).is_some());
         !is_cut && !self.snapshot.hosts(step.name.as_wire()) && !kind::coexists_with_cname(self.kind)

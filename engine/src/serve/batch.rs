@@ -115,7 +115,7 @@ fn answer_on_fast_path(
     responder: &Responder<'_>,
     worker: &mut Worker,
 ) -> bool {
-    // The log needs the original query, which the fast path overwrites, and the line, which it does not report.
+    // A logged query takes the slow path: the fast path overwrites the query, and does not report the line.
     if worker.sampler.logs_next_query() {
         return false;
     }

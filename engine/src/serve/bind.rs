@@ -21,7 +21,7 @@ pub struct Bound {
     pub address: SocketAddr,
     /// One socket for each thread.
     pub udp: Vec<Arc<OwnedFd>>,
-    /// The losses at each UDP socket when this process got the socket.
+    /// The kernel's count of losses at each UDP socket, from the moment when this process got the socket.
     pub overflows: Vec<Overflow>,
     /// The listening socket.
     pub tcp: TcpListener,
@@ -47,7 +47,7 @@ impl Bound {
         }
     }
 
-    /// The sockets remain open in this process.
+    /// The descriptors for another process. The sockets remain open in this process.
     pub fn descriptors(&self) -> Descriptors {
         Descriptors {
             address: self.address,
@@ -143,7 +143,8 @@ fn bind_tcp(address: SocketAddr) -> io::Result<OwnedFd> {
 }
 
 fn bind_udp(address: SocketAddr, threads: usize) -> io::Result<Vec<OwnedFd>> {
-    // Several processes can share a port if all of them set SO_REUSEPORT. A socket without it detects them.
+    // Several processes can share a port if all of them set SO_REUSEPORT. Binding once without it fails if
+    // another process has the port.
     drop(bound(address, libc::SOCK_DGRAM, &[])?);
     let shared_socket = || {
         let socket = bound(address, libc::SOCK_DGRAM, &[libc::SO_REUSEPORT])?;

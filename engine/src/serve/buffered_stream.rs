@@ -41,8 +41,8 @@ impl<S: Read + Write> BufferedStream<S> {
         }
     }
 
-    /// Sends as much as possible. Returns whether that emptied the output, so a client that reads byte by byte makes no
-    /// progress.
+    /// Sends as much as possible. Returns whether that emptied the output. Sending only a part does not count
+    /// as progress, so a client cannot keep its connection open by reading byte by byte.
     pub fn send(&mut self) -> io::Result<bool> {
         let mut written = 0;
         while written < self.output.len() {

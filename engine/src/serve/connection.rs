@@ -1,7 +1,8 @@
 //! One TCP connection: receives queries and sends responses.
 //!
-//! A client may send several queries without waiting for responses. If it does not read them, no further queries are
-//! received. A request for Python or a signed query ends the work here: Python gets the connection.
+//! A client may send several queries without waiting for responses. If it does not read the responses, no
+//! further queries are received. When a request for Python or a signed query arrives, Python takes over the
+//! connection.
 
 use std::io::{self, ErrorKind, Read, Write};
 use std::net::{IpAddr, TcpStream};
@@ -107,8 +108,9 @@ impl<S: Read + Write> Connection<S> {
             && first_message(&self.stream.input).is_none()
     }
 
-    /// Answers all whole queries up to a request for Python, as long as there is space for responses. Returns whether
-    /// any message was processed. Two bytes with its length precede each message (RFC 1035 section 4.2.2).
+    /// Answers all whole queries up to a request for Python, as long as there is space for responses. Returns
+    /// whether any message was processed. Each message is preceded by its length in two bytes (RFC 1035
+    /// section 4.2.2).
     fn answer_all(
         &mut self,
         context: &ServeContext,

@@ -40,12 +40,12 @@ impl Timeouts {
     }
 }
 
-/// Sorts connections by stage, the longest in the same stage first.
+/// Sorts connections by stage. Within a stage, the connection that entered it first comes first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Rank {
     stage: Stage,
     since: Duration,
-    /// Distinguishes connections of the same time.
+    /// Distinguishes connections that entered their stage at the same time.
     order: u64,
     slot: usize,
 }
@@ -180,7 +180,7 @@ impl ConnectionSlots {
             .copied()
     }
 
-    /// The number of connections from the same network.
+    /// The number of connections from the network of this connection.
     fn held_by_same_network(&self, rank: &Rank) -> usize {
         let occupant = self.occupants.get(rank.slot).copied().flatten();
         let network = occupant.and_then(|occupant| self.networks.get(&occupant.network));

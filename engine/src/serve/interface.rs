@@ -59,8 +59,8 @@ pub struct InterfaceState {
 }
 
 impl Interface {
-    /// Attaches the filter and opens the queues, all or none. Native mode and zero copy are used if they are
-    /// permitted and the driver has them.
+    /// Attaches the filter and opens the queues; after an error, none of them remains. Native mode and zero
+    /// copy are used if they are permitted and the driver supports them.
     pub fn attach(name: String, index: u32, queues: u32, native: bool, zero_copy: bool) -> io::Result<Self> {
         let filter = Filter::attach(index, queues, native)?;
         let mut rings = Vec::new();

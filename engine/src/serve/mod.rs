@@ -27,8 +27,8 @@ use crate::serve::syscalls::{SignalsBlocked, Waker};
 
 /// How many more rounds of receiving and answering a stopping thread makes, at most.
 ///
-/// This is more than fits into a receive buffer: queries that arrived before the stop are answered, and a flood
-/// cannot delay the stop for ever.
+/// These rounds take more queries than a receive buffer holds, so queries that arrived before the stop are
+/// answered. The limit keeps a flood from delaying the stop for ever.
 pub const MAX_DRAIN_ROUNDS: usize = 512;
 
 /// What a serving thread needs.
@@ -91,8 +91,8 @@ pub struct Service {
 }
 
 impl Service {
-    /// Binds UDP and TCP at each address, all or none, with one UDP socket per thread. Returns the addresses with the
-    /// assigned ports.
+    /// Binds UDP and TCP at each address, with one UDP socket per thread. If one address fails, none stays
+    /// bound. Returns the addresses with the assigned ports.
     pub fn bind(&mut self, listen: &[SocketAddr], threads: usize) -> Result<Vec<SocketAddr>, CannotBind> {
         let bound = listen.iter().map(|&address| bind(address, threads));
         let bound: Vec<_> = bound.collect::<Result<_, _>>()?;

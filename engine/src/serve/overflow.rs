@@ -1,8 +1,8 @@
 //! Notices that queries are lost at a UDP socket, because they arrive faster than its thread answers them.
 //!
-//! A full socket loses the queries of all clients alike. Sending costs several times as much as receiving, so a thread
-//! that leaves out the responses to a flood can keep up with a much larger one. It does so only while the kernel
-//! reports losses: a burst that fits into the socket is answered completely.
+//! A full socket loses the queries of all clients alike. Sending costs several times as much as receiving, so
+//! a thread that drops the responses to a flood can keep up with a much larger flood. The thread drops
+//! responses only while the kernel reports losses: a burst that fits into the socket is answered completely.
 
 use std::os::fd::OwnedFd;
 use std::time::{Duration, Instant};
@@ -35,8 +35,8 @@ impl Overflow {
         }
     }
 
-    /// Call it for each batch, with the number of datagrams. Counts new losses, and returns whether the batch is
-    /// answered under overload.
+    /// Counts new losses, and returns whether the batch is answered under overload. Call it for each batch,
+    /// with the number of datagrams in the batch.
     #[inline(always)]
     pub fn check(&mut self, socket: &OwnedFd, received: usize, counts: &Counts) -> Option<Overload> {
         if received < LARGE_BATCH_SIZE {

@@ -41,7 +41,7 @@ pub fn serve(listeners: Vec<TcpListener>, context: &ServeContext) -> io::Result<
     let waker_number = server.listeners.len() as u64;
     let mut drain_rounds = 0..MAX_DRAIN_ROUNDS;
     loop {
-        // Read before looking for events, so that everything from before the stop is found.
+        // The flag is read before waiting for events, so that every event from before the stop is found.
         let is_stopping = context.is_stopping();
         let wait_time = if is_stopping {
             Duration::ZERO
@@ -72,6 +72,8 @@ pub fn serve(listeners: Vec<TcpListener>, context: &ServeContext) -> io::Result<
     }
 }
 
+/// The listeners and their connections.
+///
 /// Event numbers below `listeners.len()` are listeners, the next one is the waker, higher ones are connections.
 struct Server<'d> {
     context: &'d ServeContext,
@@ -214,12 +216,14 @@ impl<'d> Server<'d> {
             Stage::Idle
         };
         let was_idle = self.slots.stage(slot) == Some(Stage::Idle);
+        // Further bytes of a partial query do not restart the timeout. Only the first ones on an idle
+        // connection do.
         if progress.progressed || (was_idle && progress.partial_query) {
             self.slots.set_stage(slot, stage, now);
         }
     }
 
-    /// Python answers the rest of the connection.
+    /// Hands the connection to Python, which answers all its further messages.
     fn hand_over(&mut self, slot: usize) {
         self.slots.release(slot);
         if let Some(connection) = self.connections[slot].take() {

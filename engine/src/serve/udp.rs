@@ -31,7 +31,7 @@ pub fn serve(socket: &Arc<OwnedFd>, mut overflow: Overflow, context: &ServeConte
     // Whether the last call received something.
     let mut is_busy = false;
     loop {
-        // Read before receiving, so that everything from before the stop is found.
+        // The flag is read before receiving, so that every query from before the stop is found.
         let is_stopping = context.is_stopping();
         if is_stopping && drain_rounds.next().is_none() {
             break;

@@ -20,10 +20,12 @@ use crate::worker::Worker;
 
 /// The number of frames that are answered before their responses are sent.
 const BATCH_SIZE: usize = 64;
-/// With more waiting frames the queue is overloaded. Sending costs most, so dropping responses lets it catch up.
+/// With more waiting frames than this, the queue is overloaded. Sending takes most of the time, so the thread
+/// catches up by dropping responses.
 const MAX_BACKLOG: usize = MAX_WAITING_FRAMES as usize / 2;
-/// With so many unsent responses the interface is congested, and queries have to wait. Otherwise responses would take
-/// up all frames: the overload would go unnoticed, and with zero copy no other traffic could be received.
+/// With this many unsent responses the interface is congested, and queries have to wait. Otherwise responses
+/// would take up all frames: the overload would go unnoticed, and with zero copy no other traffic could be
+/// received.
 const MAX_UNSENT_RESPONSES: u32 = MAX_WAITING_FRAMES / 4;
 /// How often a congested interface is asked to send more.
 const CONGESTION_INTERVAL: Duration = Duration::from_micros(200);
@@ -59,8 +61,8 @@ pub struct QueueThread {
 }
 
 impl QueueThread {
-    /// Answers queries, as soon as no other process does. When stopped, the thread leaves the waiting queries to its
-    /// successor; without a successor it answers them.
+    /// Waits until no other process uses the queue, then answers its queries. When stopped, the thread leaves
+    /// the waiting queries to its successor; without a successor it answers them.
     pub fn serve(mut self, context: &ServeContext) {
         let mut batch = Batch::new(std::mem::take(&mut self.sockets));
         let mut response = Vec::with_capacity(MAX_QUERY_LENGTH);
@@ -73,6 +75,7 @@ impl QueueThread {
         }
         let is_connected = self.filter.connect(self.rings.queue()).is_ok();
         self.counts.is_serving.store(is_connected, Relaxed);
+        // Answers one batch, and returns whether any frame was received.
         let mut answer = |thread: &mut Self| {
             let has_received = !thread.is_congested() && batch.receive(&mut thread.rings, &thread.counts);
             if has_received {
@@ -185,7 +188,7 @@ impl Batch {
         received > 0
     }
 
-    /// Gives all frames back, with a response or as free ones.
+    /// Returns all frames to the rings: a frame is sent with its response, or else freed.
     fn send(&mut self, rings: &mut Rings, mtu: usize, worker: &mut Worker) {
         for (frame, slot) in self.frames.drain(..).zip(&self.slots) {
             let envelope = slot.envelope;
@@ -201,6 +204,7 @@ impl Batch {
                 continue;
             }
             rings.free(frame);
+            // A response that exceeds the MTU or the frame leaves through a socket.
             if !response.is_empty() {
                 let source = Source {
                     ends: &slot.ends,

@@ -47,6 +47,7 @@ impl Records {
         })
     }
 
+    /// The records in `span`, which may wrap around from the last record to the first.
     fn span(&self, span: Span) -> impl Iterator<Item = &[u8]> + '_ {
         self.iter().skip(span.start).chain(self.iter()).take(span.count)
     }
@@ -178,7 +179,8 @@ impl Answer {
     /// Selects records for a query. `rotation` counts the earlier queries. Returns nothing if the answer is empty.
     pub fn select(&self, rotation: u32, rng: &mut Rng) -> Option<Selection<'_>> {
         let span = self.draw.select(self.groups.len(), rotation, rng);
-        // If groups rotate, their records rotate once per round. So each record comes first equally often.
+        // If the groups rotate, their records advance only once per full round of the groups. So each record
+        // comes first equally often.
         let inner_rotation = match self.draw {
             Draw::Rotate => rotation / self.groups.len().max(1) as u32,
             _ => rotation,
@@ -208,8 +210,8 @@ pub struct Selection<'a> {
     answer: &'a Answer,
     span: Span,
     inner_rotation: u32,
-    /// The response has a single CNAME, because a name can have only one, and no other records (RFC 2181 section
-    /// 10.1).
+    /// The response has a single CNAME and nothing else, because a name with a CNAME can have no other
+    /// records (RFC 2181 section 10.1).
     pub cname: bool,
 }
 

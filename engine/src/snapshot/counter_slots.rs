@@ -21,6 +21,7 @@ pub struct CounterSlots {
     releasing: Vec<(CounterRange, Arc<Plan>)>,
     /// Released ranges in which a serving thread may still count, because it uses an older snapshot.
     released: Vec<(CounterRange, Arc<Plan>)>,
+    /// The number of queries by line that recycled counters had when they were reset.
     recycled_counts: HashMap<Box<str>, u64>,
 }
 

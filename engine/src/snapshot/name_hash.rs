@@ -7,10 +7,12 @@ use rustc_hash::FxHasher;
 
 /// The number of bytes that are processed at once.
 const WORD_LENGTH: usize = 8;
-/// Sets the bit that makes ASCII letters lower case. Other bytes may become equal too, but names are compared after
-/// the hash.
+/// In each of eight bytes, the bit that makes an ASCII letter lower case. Setting it also makes some other
+/// bytes equal. That is harmless, because a lookup compares the names too.
 const LOWER_CASE: u64 = 0x2020_2020_2020_2020;
+/// The lowest bit of each byte.
 const LOWEST_BITS: u64 = 0x0101_0101_0101_0101;
+/// The highest bit of each byte.
 const HIGHEST_BITS: u64 = LOWEST_BITS << 7;
 
 /// The hash of a name. Names that differ only in case have the same one.
@@ -23,9 +25,9 @@ impl NameHash {
         Self::read(name).0
     }
 
-    /// The hash of the name at the start of `bytes`, and the length of the name. The name is assumed to end at the
-    /// first zero byte, which saves parsing the labels. Labels may contain zeros, but such names are rare, and only
-    /// share a hash with others.
+    /// The hash of the name at the start of `bytes`, and the length of the name. The name is assumed to end
+    /// at the first zero byte, which saves parsing the labels. A label may contain a zero, but that is rare,
+    /// and only makes the name share its hash with others.
     #[inline(always)]
     pub fn read(bytes: &[u8]) -> (Self, usize) {
         let mut hasher = FxHasher::default();
@@ -39,13 +41,15 @@ impl NameHash {
                 }
                 None => last_word(mem::take(&mut rest)),
             };
-            // The lowest set bit marks the first zero byte. Higher bits may be set by mistake.
+            // Subtracting 1 from each byte turns a zero byte into 0xFF, which sets its highest bit. So the
+            // lowest set bit of `zeros` marks the first zero byte. Higher bits may be set by mistake.
             let zeros = word.wrapping_sub(LOWEST_BITS) & !word & HIGHEST_BITS;
             if zeros == 0 {
                 hasher.write_u64(word | LOWER_CASE);
                 length += WORD_LENGTH;
                 continue;
             }
+            // A mask for all bytes up to and including the first zero byte.
             let up_to_zero = zeros ^ (zeros - 1);
             hasher.write_u64((word | LOWER_CASE) & up_to_zero);
             length += zeros.trailing_zeros() as usize / 8 + 1;

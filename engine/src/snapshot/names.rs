@@ -6,8 +6,9 @@
 //! entries   name and value                               whole cache lines
 //! ```
 //!
-//! A copy shares each shard until it writes to it. Changing one name among a million copies the list of shards and
-//! one shard, not a million entries. So a new snapshot costs little, while threads still read the one before.
+//! A copy shares each shard until it writes to it. Changing one name among a million copies the list of
+//! shards and one shard, not a million entries. So a new snapshot costs little, while threads still read the
+//! previous one.
 
 use std::iter;
 
@@ -19,7 +20,8 @@ use crate::wire::name::MAX_NAME_LENGTH;
 const MAX_SHARDS: usize = 1024;
 /// With more names per shard, on average, the number of shards grows.
 const MAX_MEAN_SHARD_SIZE: usize = 64;
-/// The factor by which the number of shards grows. It is a power of two, like that number.
+/// The factor by which the number of shards grows. It is a power of two, because the number of shards must be
+/// one.
 const SHARD_GROWTH_FACTOR: usize = 4;
 
 /// Names are stored in wire format and lower case, and found in any case.
@@ -136,7 +138,8 @@ impl<V: Clone> Names<V> {
     }
 }
 
-/// The lengths in bytes that names in the map have. A name with another length needs no search.
+/// The lengths in bytes that names in the map have, as one bit for each length. A name with another length
+/// needs no search.
 #[derive(Debug, Clone, Copy, Default)]
 struct Lengths([u64; MAX_NAME_LENGTH.div_ceil(64)]);
 

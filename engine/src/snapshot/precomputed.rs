@@ -50,7 +50,7 @@ pub struct Heap {
     slots: Box<[Slot]>,
     data: Box<[u8]>,
     drawn: Box<[Answer]>,
-    /// One of `drawn` is an alias.
+    /// At least one answer in `drawn` is a CNAME in place of the requested type.
     has_alias: bool,
 }
 
@@ -220,8 +220,8 @@ impl Builder {
         self.add_uniform(*head, rotated, rdatas)
     }
 
-    /// Adds an answer with records that have the same head, and data of the same length. Returns nothing, and adds
-    /// nothing, if that is not possible, or if the head differs from that of earlier answers.
+    /// Adds an answer whose records have the same head, and data of the same length. Returns nothing, and
+    /// adds nothing, if the data is empty, or if earlier answers have another head.
     pub fn add_uniform<'r>(
         &mut self,
         record: RecordHead,
@@ -248,7 +248,7 @@ impl Builder {
 
     /// Finishes the name, whose answers are of this record type.
     pub fn take(&mut self, kind: u16) -> Precomputed {
-        // With data, the type is already set.
+        // The head begins with the type. It is still unset if no answer has records to copy.
         self.record[..2].copy_from_slice(&kind.to_be_bytes());
         let precomputed = match Inline::new(self.record, &self.slots, &self.data) {
             Some(inline) => Precomputed::Inline(inline),

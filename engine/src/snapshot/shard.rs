@@ -83,8 +83,8 @@ impl<V> Entry<V> {
 
 /// Whether `name`, in any case, equals `stored`, which is in lower case.
 ///
-/// For most names, comparing the first and the last 16 bytes is enough, which may overlap. Bytes with the length of a
-/// label are below 64, so they are not changed by the conversion to lower case.
+/// For most names it is enough to compare the first 16 bytes and the last 16, which may overlap. The length
+/// bytes of labels are below 64, so the conversion to lower case does not change them.
 #[inline(always)]
 fn matches(stored: &[u8], name: &[u8]) -> bool {
     let lower_case = |chunk: &[u8; CHUNK_LENGTH]| chunk.map(|byte| byte.to_ascii_lowercase());
@@ -234,6 +234,7 @@ impl<V: Clone> Shard<V> {
     }
 }
 
+/// The buckets for these entries: so many that at most three eighths are in use when all entries are taken.
 fn buckets<V>(entries: &[Entry<V>]) -> Arc<[Bucket]> {
     let mut buckets = vec![Bucket::FREE; (entries.len() * 8 / 3 + 1).next_power_of_two()];
     for (number, entry) in entries.iter().take_while(|entry| entry.is_taken()).enumerate() {
@@ -242,6 +243,7 @@ fn buckets<V>(entries: &[Entry<V>]) -> Arc<[Bucket]> {
     buckets.into()
 }
 
+/// Puts the index of an entry into the first free bucket from its hash on (linear probing).
 fn insert(buckets: &mut [Bucket], hash: NameHash, number: usize) {
     let mask = buckets.len() - 1;
     let mut at = hash.bucket() & mask;

@@ -81,14 +81,15 @@ impl Steered {
         self.plan.find(address)
     }
 
-    /// The answer for a client: by its subnet, unless that is ignored.
+    /// The answer for a client. The client subnet decides, or the source address if the subnet is missing or
+    /// private.
     #[inline(always)]
     pub fn find_for_client(&self, client: ClientAddress) -> Match {
         match client.subnet.map(|subnet| self.plan.find(subnet)) {
             None => self.plan.find(client.sender),
             Some(matched) if !matched.is_private => matched,
-            // The answer is valid for all addresses of the ignored subnet's network. The scope around the source
-            // address does not matter.
+            // The client subnet is private, so the source address selects the answer. The scope stays the
+            // subnet's, because the answer is valid for that whole private network.
             Some(Match { scope, .. }) => Match {
                 scope,
                 ..self.plan.find(client.sender)
@@ -107,12 +108,13 @@ impl Steered {
         self.answers.is_empty(matched.answer)
     }
 
-    /// Whether some clients always get a CNAME in place of its type: they are served by a pool of domain names.
+    /// Whether some clients always get a CNAME in place of the steered type: they are served by a pool of
+    /// domain names.
     pub fn has_alias(&self) -> bool {
         self.answers.has_alias()
     }
 
-    /// Whether this client always gets a CNAME in place of its type.
+    /// Whether this client always gets a CNAME in place of the steered type.
     pub fn is_alias(&self, matched: Match) -> bool {
         self.answers.is_alias(matched.answer)
     }
@@ -191,7 +193,7 @@ impl Steered {
 #[derive(Debug, Clone, Default)]
 #[repr(C)]
 pub struct SteeredNode {
-    /// One of the entries is a CNAME. The first field, so that it is in the first cache line.
+    /// One of the entries is a CNAME. This field comes first, so that it is in the first cache line.
     is_alias: bool,
     /// The number of nodes directly below this one.
     children: u32,
@@ -234,7 +236,7 @@ pub struct SteeredNames {
 }
 
 impl SteeredNames {
-    /// The node of `name`, which may only be above steered names.
+    /// The node of `name`. It has no entries if the name exists only because steered names are below it.
     pub fn get(&self, name: &[u8]) -> Option<&SteeredNode> {
         self.names.get(name)
     }
@@ -304,7 +306,8 @@ impl SteeredNames {
         }
     }
 
-    /// Stores the changed node of `name`. If it is empty and nothing is below it, removes it, and so on upwards.
+    /// Stores the changed node of `name`. An empty node with nothing below it is removed instead, and so are
+    /// the nodes above it that become unused.
     fn keep_or_prune(&mut self, name: &[u8], mut node: SteeredNode) {
         let mut current = name;
         while node.entries.is_empty() && node.children == 0 {

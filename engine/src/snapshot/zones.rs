@@ -118,19 +118,24 @@ pub enum Effect {
     Other,
 }
 
-/// Remembers the effect for the current version of the zones, unless it is `Other`, so that it is rarely looked up.
+/// Remembers the `Effect` of the zones on one steered name, so that it is rarely looked up. The number is the
+/// version of the zones for which the effect was `None`, or that version with the bit `SIGNED`. `Other` is
+/// not remembered.
 ///
-/// Only a cache: without it, the result is the same.
+/// This is only a cache: without it, the result is the same.
 #[derive(Debug)]
 pub struct CachedCheck(AtomicU32);
 
 impl CachedCheck {
+    /// Nothing is remembered yet. No zones have this version.
     const NEVER: u32 = 0;
     /// Added to the version if the zone is signed.
     const SIGNED: u32 = 1 << 31;
 
-    /// Whether zone data leaves this client's answer unchanged. `look_up` is called unless that is known for all clients.
-    /// It gets the remembered effect, if any, and returns the effect and whether the client wants signatures.
+    /// Whether zone data leaves this client's answer unchanged.
+    ///
+    /// `look_up` is called unless the zones are known to have no effect. It gets the remembered effect, if
+    /// any, and returns the effect and whether the client wants signatures.
     #[inline(always)]
     pub fn holds(&self, zones: &Zones, look_up: impl FnOnce(Option<Effect>) -> (Effect, bool)) -> bool {
         // Relaxed ordering is enough, because no other memory depends on this number.

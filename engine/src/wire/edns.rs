@@ -96,7 +96,8 @@ pub struct Subnet {
 }
 
 impl Subnet {
-    /// The largest length of the option in bytes.
+    /// The largest length of the option in bytes: 8 for code, length, family, prefix and scope, and an IPv6
+    /// address.
     pub const MAX_LENGTH: usize = 8 + 16;
 
     /// Reads the data of the option (RFC 7871 section 6). The scope must be 0 in a query.
@@ -108,6 +109,7 @@ impl Subnet {
             return Err(Malformed);
         };
         let family = u16::from_be_bytes([*family_high, *family_low]);
+        // Family 1 is IPv4, and family 2 is IPv6.
         let address = match (family, *prefix) {
             (0, 0) => Ip::v4(u32::from_be_bytes(padded(octets, 0)?)),
             (1, 0..=32) => Ip::v4(u32::from_be_bytes(padded(octets, *prefix)?)),
@@ -126,13 +128,14 @@ impl Subnet {
         8 + usize::from(self.prefix).div_ceil(8)
     }
 
-    /// The option for the response, in the first `length` bytes.
+    /// The option for the response. Only the first `self.length()` bytes belong to it.
     #[inline(always)]
     pub fn option(&self, scope: u8) -> [u8; Self::MAX_LENGTH] {
         let [code_high, code_low] = option::CLIENT_SUBNET.to_be_bytes();
         let [family_high, family_low] = self.family.to_be_bytes();
         let scope = if self.prefix == 0 { 0 } else { scope };
-        // An address has at most 16 bytes, so the length is below 256.
+        // The length without the four bytes of code and length. An address has at most 16 bytes, so it is
+        // below 256.
         let data_length = self.length() as u8 - 4;
         let head = [
             code_high,

@@ -29,7 +29,7 @@ impl Name {
         let end = end_of_plain(message, at)?;
         let mut name = Self::ROOT;
         name.length = u8::try_from(end - at).map_err(|_| Malformed)?;
-        // Bytes with the length of a label are at most 63, so they are not changed.
+        // The length bytes of labels are at most 63, so they are no letters and stay unchanged.
         for (target, source) in name.bytes.iter_mut().zip(&message[at..end]) {
             *target = source.to_ascii_lowercase();
         }
@@ -110,6 +110,7 @@ pub fn skip(message: &[u8], at: usize) -> Result<usize, Malformed> {
             0 => return Ok(position + 1),
             label @ 1..=MAX_LABEL_LENGTH => position += usize::from(label) + 1,
             high @ 0xC0.. => {
+                // A pointer has the two highest bits set. Its other 14 bits are the offset.
                 let low = *message.get(position + 1).ok_or(Malformed)?;
                 let target = usize::from(high & 0x3F) << 8 | usize::from(low);
                 return if target < at {

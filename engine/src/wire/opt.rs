@@ -18,7 +18,7 @@ pub struct ExtendedError {
     pub text: &'static str,
 }
 
-/// Values of EDNS options, as far as the query asks for them.
+/// The values of the EDNS options that the query asks for.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct OptionValues<'a> {
     /// Client part and server part.
@@ -58,16 +58,19 @@ impl Opt<'_> {
     /// Appends the record. `spare` is the number of bytes that are available for optional parts.
     #[inline(always)]
     pub fn write(&self, out: &mut Vec<u8>, response_code: u8, mut spare: usize) {
+        // DO is the highest bit of the flags, and CO the next one.
         let flags = u8::from(self.edns.dnssec_ok) << 7 | u8::from(self.compact_ok) << 6;
         let [kind_high, kind_low] = kind::OPT.to_be_bytes();
         let [payload_high, payload_low] = MAX_UDP_PAYLOAD.to_be_bytes();
-        // Most records consist of only this part, so it is written in one piece.
+        // Most OPT records consist of only the head and a client subnet, so these are written in one piece.
         let mut front = [0; OPT_HEAD_LENGTH + Subnet::MAX_LENGTH];
         let mut length = 0;
         if let Some(subnet) = &self.edns.subnet {
             length = subnet.length();
             front[OPT_HEAD_LENGTH..].copy_from_slice(&subnet.option(self.scope));
         }
+        // The root as owner, type, payload size, upper bits of the response code, version, flags, and data
+        // length.
         front[..OPT_HEAD_LENGTH].copy_from_slice(&[
             0,
             kind_high,
@@ -107,6 +110,7 @@ impl Opt<'_> {
                 &[&code.to_be_bytes(), text.as_bytes()],
             );
         }
+        // Corrects the data length, which is in the two bytes before the options.
         let length = (out.len() - start) as u16;
         out[start - 2..start].copy_from_slice(&length.to_be_bytes());
     }

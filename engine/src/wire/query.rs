@@ -28,6 +28,7 @@ impl Header {
     /// Returns nothing if the message is shorter than a header.
     #[inline(always)]
     pub fn read(message: &[u8]) -> Option<Self> {
+        // The third byte has, from its highest bit: QR, four bits of opcode, AA, TC and RD.
         let flags = *message.get(2)?;
         Some(Self {
             id: u16_at(message, 0)?,
@@ -78,10 +79,14 @@ pub struct Additional<'a> {
 
 /// Reads the records after the question.
 ///
-/// Malformed: truncated records, bytes after the last record, an OPT record in another section, or two of them (RFC
-/// 6891 section 6.1.1), and a signature that is not the last record (RFC 8945 section 5.1).
+/// Returns `Malformed` for:
+///
+/// - a truncated record, or bytes after the last record
+/// - an OPT record outside the additional section, or a second one (RFC 6891 section 6.1.1)
+/// - a signature that is not the last record (RFC 8945 section 5.1)
 #[inline(always)]
 pub fn read_additional(message: &[u8], counts: [u16; 4], at: usize) -> Result<Additional<'_>, Malformed> {
+    // Most queries have no record after the question, or one additional record.
     match (counts, message.get(at..)) {
         ([_, 0, 0, 0], Some([])) => Ok(Additional::default()),
         ([_, 0, 0, 1], Some(rest)) => match opt_alone(rest) {
@@ -129,6 +134,7 @@ fn read_all_records(message: &[u8], counts: [u16; 4], at: usize) -> Result<Addit
 /// Reads the end of most queries: a single OPT record. Returns nothing for anything else.
 #[inline(always)]
 fn opt_alone(rest: &[u8]) -> Option<Edns<'_>> {
+    // The first three bytes are the root as owner, and the type OPT.
     let (&[0, 0, OPT, class_high, class_low, ttl @ .., length_high, length_low], rdata) =
         rest.split_first_chunk::<11>()?
     else {

@@ -42,8 +42,8 @@ pub struct PrecomputedRecords<'a> {
 }
 
 impl<'a> PrecomputedRecords<'a> {
-    /// The records with these indexes in `data`, of which at most `max_count` are written. Returns nothing if there are
-    /// none.
+    /// The records of `data` with the indexes in `range`. At most `max_count` of them are written. Returns
+    /// nothing if the range is empty.
     #[inline(always)]
     pub fn new(
         head: &'a RecordHead,

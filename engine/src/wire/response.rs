@@ -34,6 +34,7 @@ impl<'a> Owner<'a> {
     /// The name at this offset. `name` is used if a pointer cannot reach it.
     pub fn at(position: usize, name: &'a [u8]) -> Self {
         if position <= MAX_POINTER_OFFSET {
+            // The two highest bits mark a pointer. The other 14 are the offset.
             Self::Pointer([0xC0 | (position >> 8) as u8, position as u8])
         } else {
             Self::Full(name)
@@ -64,7 +65,7 @@ pub struct Response<'a> {
     limit: usize,
     /// The number of questions, and of the records in each section.
     counts: [u16; 4],
-    /// A required record set did not fit. The client is told so by the flag TC, and asks again over TCP.
+    /// A required record set did not fit. The response gets the flag TC, and the client retries over TCP.
     truncated: bool,
 }
 
@@ -152,7 +153,8 @@ impl<'a> Response<'a> {
         self.limit.saturating_sub(self.out.len())
     }
 
-    /// Removes all records after the question. Returns the message with them, and their number in each section.
+    /// Removes all records after the question. Returns the message as it was, and the number of records in
+    /// each section.
     pub fn take_records(&mut self, question_end: usize) -> (Vec<u8>, [u16; 3]) {
         let [_, counts @ ..] = self.counts;
         let message = self.out.clone();
@@ -176,12 +178,14 @@ impl<'a> Response<'a> {
         // The header has six 16-bit fields (RFC 1035 section 4.1.1): id, flags with the code, and the four counts. They
         // are composed in registers and written in two pieces.
         let [questions, answer, authority, additional] = self.counts;
+        // The first byte of the flags has, from its highest bit: QR, four bits of opcode, AA, TC and RD.
         let is_response = 0x80;
         let flags = is_response
             | header.opcode << 3
             | u8::from(authoritative) << 2
             | u8::from(self.truncated) << 1
             | u8::from(header.recursion_desired);
+        // The header has the lower four bits of the code. The OPT record has the upper ones.
         let first_half = u64::from(header.id) << 48
             | u64::from(flags) << 40
             | u64::from(code & 0x0F) << 32

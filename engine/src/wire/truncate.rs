@@ -4,6 +4,7 @@ use crate::wire::name::skip;
 use crate::wire::record::record_end;
 use crate::wire::{kind, u16_at, QUESTION_AT};
 
+/// The flag TC in the third byte of a message.
 const TRUNCATED: u8 = 0x02;
 
 /// Removes all records but the OPT record, sets TC, and returns the new length.
@@ -14,7 +15,7 @@ pub fn truncate(response: &mut [u8]) -> usize {
     let has_opt = opt_at < response.len();
     response.copy_within(opt_at.., question_end);
     response[2] |= TRUNCATED;
-    // The numbers of records in the three sections.
+    // The header ends with the numbers of records in the three sections. Only the OPT record remains.
     response[6..QUESTION_AT].fill(0);
     response[QUESTION_AT - 1] = u8::from(has_opt);
     question_end + response.len() - opt_at
@@ -25,6 +26,7 @@ fn parts(response: &[u8]) -> Option<(usize, usize)> {
     let mut at = QUESTION_AT;
     let question_count = u16_at(response, 4)?;
     if question_count > 0 {
+        // Four bytes with type and class follow the name.
         at = skip(response, at).ok()? + 4;
     }
     let question_end = at;

@@ -24,7 +24,7 @@ pub const VLAN: u16 = 0x8100;
 pub const UDP: u8 = 17;
 const HOP_LIMIT: u8 = 64;
 
-/// Where the headers of a frame are. The methods take that frame.
+/// Where the headers of a frame are. The methods must be given the frame that the envelope was made from.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Envelope {
     ip_at: u8,
@@ -37,11 +37,13 @@ impl Envelope {
     /// Finds the headers of a frame that the filter took, without checking them.
     #[inline(always)]
     pub fn of(frame: &[u8]) -> Option<Self> {
+        // The Ethernet type is in the two bytes before the IP header, or before the content of a VLAN tag.
         let ip_at = match u16_at(frame, ETHERNET - 2)? {
             VLAN => ETHERNET + TAG,
             _ => ETHERNET,
         };
         let is_ipv6 = u16_at(frame, ip_at - 2)? == IPV6;
+        // Both IP headers end with the source and the destination address.
         let addresses = if is_ipv6 {
             let headers = frame.get(ip_at..ip_at + IPV6_HEADER + UDP_HEADER)?;
             sum(&headers[8..IPV6_HEADER])
@@ -68,12 +70,14 @@ impl Envelope {
             let payload_length = usize::from(u16_at(packet, 4)?);
             packet.get(IPV6_HEADER..IPV6_HEADER + payload_length)?
         } else {
+            // With a correct checksum, the sum of the header has all bits set.
             if fold(sum(packet.get(..IPV4_HEADER)?)) != 0xFFFF {
                 return None;
             }
             let total_length = usize::from(u16_at(packet, 2)?);
             packet.get(IPV4_HEADER..total_length)?
         };
+        // The UDP header has the length at offset 4, and the checksum at offset 6.
         let length = u16_at(content, 4)?;
         let datagram = content.get(..length.into())?;
         let pseudo_header = self.pseudo_header(length);
@@ -103,6 +107,8 @@ impl Envelope {
     #[inline(always)]
     fn endpoint(self, frame: &[u8], index: usize) -> (IpAddr, u16) {
         let packet = &frame[self.ip_at.into()..];
+        // The source address is at offset 8 of an IPv6 header, and at offset 12 of IPv4. The destination
+        // follows it.
         let address = if self.is_ipv6 {
             IpAddr::from(array::<16>(packet, 8 + 16 * index))
         } else {
@@ -127,6 +133,7 @@ impl Envelope {
     /// Exchanges source and destination. The VLAN tag stays, and the checksums remain right.
     #[inline(always)]
     pub fn turn(self, frame: &mut [u8]) {
+        // The hardware addresses, the IP addresses, and the ports.
         swap::<6>(frame, 0);
         if self.is_ipv6 {
             swap::<16>(frame, usize::from(self.ip_at) + 8)
@@ -136,8 +143,8 @@ impl Envelope {
         swap::<2>(frame, self.udp_at());
     }
 
-    /// Writes the message, and all fields of IP and UDP but addresses and ports. Returns the length of the frame, which
-    /// must have room for it.
+    /// Writes the message, and all fields of IP and UDP except addresses and ports. The frame must have room
+    /// for the message. Returns the new length of the frame.
     ///
     /// As with the engine's sockets, routers may fragment an IPv4 packet; `id` identifies it then.
     #[inline(always)]
@@ -146,8 +153,11 @@ impl Envelope {
         let packet = &mut frame[self.ip_at.into()..];
         if self.is_ipv6 {
             let [high, low] = length.to_be_bytes();
+            // Version 6 without traffic class and flow label, then payload length, next header and hop limit.
             packet[..8].copy_from_slice(&[0x60, 0, 0, 0, high, low, UDP, HOP_LIMIT]);
         } else {
+            // The first eight bytes, little-endian: version and header length, type of service (0), total
+            // length, id, and fragment (0). The next four are TTL, protocol and checksum.
             let version_and_header_length = 0x45;
             let total_length = (IPV4_HEADER as u16 + length).swap_bytes();
             let start = version_and_header_length | u64::from(total_length) << 16 | u64::from(id) << 32;
@@ -177,6 +187,8 @@ impl Envelope {
         usize::from(self.ip_at) + if self.is_ipv6 { IPV6_HEADER } else { IPV4_HEADER }
     }
 
+    /// The sum of the pseudo header that the UDP checksum covers: both IP addresses, the protocol and the UDP
+    /// length.
     #[inline(always)]
     fn pseudo_header(self, length: u16) -> u64 {
         u64::from(self.addresses) + (u64::from(UDP) << 8) + u64::from(length.swap_bytes())
@@ -202,10 +214,12 @@ fn swap<const N: usize>(bytes: &mut [u8], at: usize) {
     first.swap_with_slice(second);
 }
 
-/// The sum of all words, for `fold`. Several of these can be added without overflow.
+/// The sum of all words, which `fold` reduces to 16 bits. Several such sums can be added without overflow.
 #[inline(always)]
 fn sum(bytes: &[u8]) -> u64 {
     let words = bytes.chunks_exact(8);
+    // The bytes after the last whole word, padded with zeros. If there are eight bytes or more in all, the
+    // last eight are loaded at once, and the bytes that belong to a whole word are shifted out.
     let rest = match (words.remainder(), bytes.last_chunk()) {
         ([], _) => 0,
         (rest, Some(last)) => u64::from_le_bytes(*last) >> (64 - 8 * rest.len()),
@@ -217,12 +231,14 @@ fn sum(bytes: &[u8]) -> u64 {
     let total = words.fold(u128::from(rest), |total, word| {
         total + u128::from(u64::from_le_bytes(array(word, 0)))
     });
+    // Adds the carries to the two 32-bit halves, so that the result is far below the limit of u64.
     (total >> 64) as u64 + (total as u64 >> 32) + u64::from(total as u32)
 }
 
-/// Adds the carries: the sum in ones' complement.
+/// Reduces a sum to 16 bits in ones' complement.
 #[inline(always)]
 fn fold(sum: u64) -> u16 {
+    // A number plus itself with swapped halves has the sum of both halves, with the carry, in its upper half.
     let half = (sum.wrapping_add(sum.rotate_left(32)) >> 32) as u32;
     (half.wrapping_add(half.rotate_left(16)) >> 16) as u16
 }

@@ -13,12 +13,13 @@ use crate::queue::Queue;
 
 /// The largest number of destinations.
 const MAX_DESTINATIONS: usize = 4096;
+// The kernel's numbers for the map types HASH and XSKMAP, and for the XDP flags `SKB_MODE` and `DRV_MODE`.
 const HASH_MAP: u32 = 1;
 const SOCKET_MAP: u32 = 17;
 const GENERIC_MODE: u32 = 2;
 const NATIVE_MODE: u32 = 4;
 
-/// Where a frame must be sent to for the filter to take it.
+/// A destination whose frames the filter takes.
 #[derive(Clone, Copy, Debug)]
 pub struct Destination {
     /// The hardware address.
@@ -58,8 +59,8 @@ pub struct Filter {
 }
 
 impl Filter {
-    /// Attaches a filter that takes nothing yet: in native mode if that is permitted and the driver can, or else in
-    /// generic mode.
+    /// Attaches a filter that takes nothing yet. It runs in native mode if `native` permits that and the
+    /// driver supports it, and otherwise in generic mode.
     pub fn attach(interface: u32, queues: u32, native: bool) -> io::Result<Self> {
         let destinations =
             Map::create(HASH_MAP, MAX_DESTINATIONS as u32).map_err(cannot("create a BPF map"))?;

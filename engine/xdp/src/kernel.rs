@@ -34,7 +34,8 @@ unsafe fn opened(returned: impl Into<c_long>) -> io::Result<OwnedFd> {
 ///
 /// The addresses among the attributes refer to as many bytes as the command reads or writes there.
 unsafe fn bpf(command: c_int, attributes: &[u64]) -> c_long {
-    // SAFETY: the kernel takes the attributes that are left out as zeros, and these commands change none.
+    // SAFETY: the kernel treats attributes that are left out as zeros, and the commands used here change no
+    // attribute.
     unsafe {
         libc::syscall(
             libc::SYS_bpf,
@@ -45,7 +46,7 @@ unsafe fn bpf(command: c_int, attributes: &[u64]) -> c_long {
     }
 }
 
-/// Two attributes of 32 bits.
+/// Packs two consecutive 32-bit attributes of a BPF command into one word.
 fn pair(first: u32, second: u32) -> u64 {
     let mut bytes = [0; 8];
     bytes[..4].copy_from_slice(&first.to_ne_bytes());
@@ -53,7 +54,7 @@ fn pair(first: u32, second: u32) -> u64 {
     u64::from_ne_bytes(bytes)
 }
 
-/// A BPF map with keys of `KEY` bytes, and values of four.
+/// A BPF map with keys of `KEY` bytes, and values of four bytes.
 pub struct Map<const KEY: usize>(OwnedFd);
 
 impl<const KEY: usize> Map<KEY> {
@@ -64,7 +65,7 @@ impl<const KEY: usize> Map<KEY> {
         unsafe { opened(bpf(MAP_CREATE, &[pair(kind, KEY as u32), pair(4, capacity)])).map(Self) }
     }
 
-    /// A map that another process created. An error if its keys or values have other sizes.
+    /// A map that another process created. Returns an error if its keys or values have other sizes.
     pub fn adopt(map: OwnedFd) -> io::Result<Self> {
         let description = std::fs::read_to_string(format!("/proc/self/fdinfo/{}", map.as_raw_fd()))?;
         if description.contains(&format!("\nkey_size:\t{KEY}\nvalue_size:\t4\n")) {
@@ -89,7 +90,7 @@ impl<const KEY: usize> Map<KEY> {
         unsafe { bpf(MAP_DELETE_ELEM, &[self.attribute(), key.as_ptr() as u64]) };
     }
 
-    /// The first key, or the one that follows another.
+    /// The key that follows `key` in the map, or the first key for `None`.
     pub fn key_after(&self, key: Option<&[u8; KEY]>) -> Option<[u8; KEY]> {
         const MAP_GET_NEXT_KEY: c_int = 4;
         let key = key.map_or(null(), |key| key.as_ptr());
@@ -100,6 +101,7 @@ impl<const KEY: usize> Map<KEY> {
         Some(next)
     }
 
+    /// The map's descriptor, as the first attribute of a command.
     fn attribute(&self) -> u64 {
         pair(self.0.as_raw_fd() as u32, 0)
     }
@@ -115,6 +117,7 @@ impl<const KEY: usize> AsRawFd for Map<KEY> {
 pub fn load_program(instructions: &[[u8; 8]]) -> io::Result<OwnedFd> {
     const PROG_LOAD: c_int = 5;
     const PROG_TYPE_XDP: u32 = 6;
+    // The name has 16 bytes, padded with zeros, so it takes two words.
     let [name, rest_of_name] = [*b"trunklin", *b"e\0\0\0\0\0\0\0"].map(u64::from_ne_bytes);
     let code = instructions.as_ptr() as u64;
     let license = c"Apache-2.0".as_ptr() as u64;
@@ -153,7 +156,8 @@ pub fn memory_file() -> io::Result<File> {
     }
 }
 
-/// A command of `fcntl` for the lock on one byte. Returns the type of lock that the kernel reports.
+/// Runs `F_SETLK` or `F_GETLK` for the lock on one byte of the file. Returns the type of lock that the kernel
+/// reports.
 pub fn lock(file: &File, command: c_int, kind: c_int, byte: u8) -> io::Result<c_int> {
     assert!(matches!(command, libc::F_SETLK | libc::F_GETLK));
     // SAFETY: plain numbers, for which zero is a valid value, and which both commands expect.
@@ -220,7 +224,7 @@ impl Socket {
         checked(unsafe { libc::bind(self.0.as_raw_fd(), (&raw const address).cast(), length) }).map(drop)
     }
 
-    /// Has the kernel send frames. True if it stopped early, and another call may send more.
+    /// Asks the kernel to send frames. Returns true if it stopped early, so that another call may send more.
     pub fn wake_to_send(&self) -> bool {
         // SAFETY: no buffer.
         let result =
@@ -273,7 +277,7 @@ impl Mapping {
         }
     }
 
-    /// A number that both sides use at the same time.
+    /// A number that the kernel and this process use at the same time.
     #[inline(always)]
     pub fn shared(&self, at: usize) -> &AtomicU32 {
         assert!(at % 4 == 0 && at < self.length && 4 <= self.length - at);

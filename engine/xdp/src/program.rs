@@ -1,10 +1,10 @@
 //! The instructions of the filter (RFC 9669).
 //!
-//! It takes a frame if all of this is true, and leaves all others to the kernel:
+//! The filter takes a frame if all of this is true, and leaves all other frames to the kernel:
 //!
 //! - It is UDP over IPv4 without options or IPv6 without extension headers, not a fragment, with at most one VLAN tag.
 //! - Its hardware address, VLAN, IP address and port are one of the destinations.
-//! - Its source is an address that a response can be sent to, and not one that the kernel refuses from a network.
+//! - A response can be sent to its source address, and the kernel would accept that address from a network.
 //! - It has a DNS header with the opcode QUERY. So NOTIFY and UPDATE remain subject to the firewall.
 //! - It fits into a frame of a queue, and some process reads the queue at which it arrived.
 
@@ -29,6 +29,7 @@ pub mod key {
 
 const DNS_HEADER: usize = 12;
 const XDP_PASS: i32 = 2;
+// The numbers of the kernel's helper functions.
 const MAP_LOOKUP_ELEM: i32 = 1;
 const REDIRECT_MAP: i32 = 51;
 /// The key's offset from the end of the stack.
@@ -42,7 +43,7 @@ const FRAME: u8 = 7;
 const FRAME_END: u8 = 8;
 const STACK: u8 = 10;
 
-// Operations with a constant, or with `REGISTER` added, with a register.
+// Operations. Their operand is a constant, or a register if the bit `REGISTER` is set.
 const REGISTER: u8 = 0x08;
 const ADD: u8 = 0x07;
 const AND: u8 = 0x57;
@@ -73,20 +74,26 @@ enum Size {
 /// The program for these maps.
 pub fn instructions(destinations: RawFd, sockets: RawFd) -> Vec<[u8; 8]> {
     let mut code = Code::default();
+    // Register 1 is the context, an `xdp_md`: the frame's start at offset 0, its end at 4, and its queue at
+    // 16.
     code.add(MOVE | REGISTER, CONTEXT, 1, 0, 0);
     code.add(LOAD, FRAME, CONTEXT, 0, 0);
     code.add(LOAD, FRAME_END, CONTEXT, 4, 0);
+    // Frames that are too long, or too short for Ethernet with a tag, are left to the kernel.
     code.pass_by_length(AT_MOST, MAX_FRAME_LENGTH + 1);
     code.pass_by_length(ABOVE, ETHERNET + TAG);
+    // The key is built on the stack: zeros first, then the six bytes of the destination's hardware address.
     for at in (KEY_AT..0).step_by(8) {
         code.add(STORE_CONSTANT | Size::Eight as u8, STACK, 0, at, 0);
     }
     code.copy(Size::Four, 0, 0);
     code.copy(Size::Two, 4, 4);
-    // The source is a group of hardware addresses.
+    // The kernel gets frames whose source is a multicast hardware address.
     code.load(Size::Byte, 6);
     code.pass_if(ANY_BIT, 1);
 
+    // The packet is checked at one of two offsets: without a VLAN tag, or after it. The tag's lower 12 bits
+    // are the VLAN.
     code.load(Size::Two, ETHERNET - 2);
     let tagged = code.jump(EQUAL, network_order(VLAN));
     let mut complete = code.packet(ETHERNET).to_vec();
@@ -97,6 +104,7 @@ pub fn instructions(destinations: RawFd, sockets: RawFd) -> Vec<[u8; 8]> {
     code.load(Size::Two, ETHERNET + TAG - 2);
     complete.extend(code.packet(ETHERNET + TAG));
 
+    // The key is complete. The kernel gets the frame if the key is not among the destinations.
     for jump in complete {
         code.land(jump);
     }
@@ -106,13 +114,15 @@ pub fn instructions(destinations: RawFd, sockets: RawFd) -> Vec<[u8; 8]> {
     code.add(CALL, 0, 0, 0, MAP_LOOKUP_ELEM);
     let unknown = code.add(EQUAL, RESULT, 0, 0, 0);
     code.passes.push(unknown);
-    // The socket of this queue. The third argument is the result if there is none.
+    // Redirects the frame to the socket of its queue. The third argument is the result if there is no such
+    // socket.
     code.first_argument(sockets);
     code.add(LOAD, 2, CONTEXT, 16, 0);
     code.add(MOVE, 3, 0, 0, XDP_PASS);
     code.add(CALL, 0, 0, 0, REDIRECT_MAP);
     code.add(EXIT, 0, 0, 0, 0);
 
+    // All jumps that leave the frame to the kernel end here.
     for jump in std::mem::take(&mut code.passes) {
         code.land(jump);
     }
@@ -144,16 +154,19 @@ impl Code {
         [after_ipv4, self.ipv6(at)]
     }
 
+    /// Checks an IPv4 packet, and copies its destination into the key. Returns the jump that is taken after
+    /// that.
     fn ipv4(&mut self, at: usize) -> usize {
         self.pass_by_length(ABOVE, at + IPV4_HEADER + UDP_HEADER + DNS_HEADER);
-        // Version and header length, fragment, protocol.
+        // Required: version 4 with a header of five words (0x45), no "more fragments" flag or fragment
+        // offset, and UDP.
         self.load(Size::Byte, at);
         self.pass_if(UNEQUAL, 0x45);
         self.load(Size::Two, at + 6);
         self.pass_if(ANY_BIT, network_order(0x3FFF));
         self.load(Size::Byte, at + 9);
         self.pass_if(UNEQUAL, UDP.into());
-        // The source is unspecified, loopback, multicast or broadcast.
+        // The kernel gets packets whose source is unspecified, loopback, multicast or broadcast.
         self.load(Size::Byte, at + 12);
         self.pass_if(EQUAL, 0);
         self.pass_if(EQUAL, 127);
@@ -162,11 +175,15 @@ impl Code {
         self.datagram(at + IPV4_HEADER, 4)
     }
 
+    /// Checks an IPv6 packet, and copies its destination into the key. Returns the jump that is taken after
+    /// that.
     fn ipv6(&mut self, at: usize) -> usize {
         self.pass_by_length(ABOVE, at + IPV6_HEADER + UDP_HEADER + DNS_HEADER);
+        // The next header must be UDP.
         self.load(Size::Byte, at + 6);
         self.pass_if(UNEQUAL, UDP.into());
-        // The source is unspecified, loopback, an IPv4 address, link-local or multicast.
+        // The kernel gets packets whose source is unspecified, loopback, an IPv4 address, link-local or
+        // multicast.
         self.load(Size::Byte, at + 8);
         self.pass_if(EQUAL, 0);
         self.pass_if(AT_LEAST, 0xFE);
@@ -176,8 +193,10 @@ impl Code {
         self.datagram(at + IPV6_HEADER, 6)
     }
 
+    /// Checks the UDP and DNS headers, and completes the key with port and IP version. Returns the jump that
+    /// follows.
     fn datagram(&mut self, at: usize, version: i32) -> usize {
-        // The source port, and the opcode.
+        // The source port must not be 0, and the four bits of the opcode (0x78) must be 0, which is QUERY.
         self.load(Size::Two, at);
         self.pass_if(EQUAL, 0);
         self.load(Size::Byte, at + UDP_HEADER + 2);
@@ -217,16 +236,18 @@ impl Code {
         self.store(size, in_key);
     }
 
-    /// Compares `VALUE`, and jumps to where `land` is called.
+    /// Compares `VALUE` with the constant, and jumps if the condition is met. Returns the jump, for `land`.
     fn jump(&mut self, condition: u8, constant: i32) -> usize {
         self.add(condition, VALUE, 0, 0, constant)
     }
 
+    /// Makes the next instruction the target of this jump.
     fn land(&mut self, jump: usize) {
         let distance = (self.instructions.len() - jump - 1) as i16;
         self.instructions[jump][2..4].copy_from_slice(&distance.to_ne_bytes());
     }
 
+    /// Leaves the frame to the kernel if `VALUE`, compared with the constant, meets the condition.
     fn pass_if(&mut self, condition: u8, constant: i32) {
         let jump = self.jump(condition, constant);
         self.passes.push(jump);
@@ -240,6 +261,7 @@ impl Code {
         self.passes.push(jump);
     }
 
+    /// Loads a map into register 1. A wide load takes two instructions, the second of which is empty here.
     fn first_argument(&mut self, map: RawFd) {
         const MAP_DESCRIPTOR: u8 = 1;
         self.add(LOAD_WIDE, 1, MAP_DESCRIPTOR, 0, map);

@@ -20,24 +20,25 @@ use prefetch_index::prefetch_index;
 use crate::cannot;
 use crate::kernel::{lock, memory_file, Mapping, Socket};
 
-/// The number of frames of a queue. All rings but that of received frames can hold them all, so they never overflow.
+/// The number of frames of a queue. Every ring except `received` can hold them all, and so never overflows.
 pub const FRAME_COUNT: u32 = 8192;
-/// The number of received frames that can wait. It is less than all: with zero copy the driver needs free frames for
-/// all traffic, also during a flood.
+/// The number of received frames that can wait. It is less than `FRAME_COUNT`, because with zero copy the
+/// driver needs free frames for all traffic, also during a flood.
 pub const MAX_WAITING_FRAMES: u32 = FRAME_COUNT / 2;
 const FRAME_SIZE: usize = 2048;
 /// The largest length of a received frame in bytes. The kernel keeps the start of each frame for itself.
 pub const MAX_FRAME_LENGTH: usize = FRAME_SIZE - 256;
 const MEMORY_SIZE: usize = FRAME_COUNT as usize * FRAME_SIZE;
-/// Without zero copy, a system call sends at most so many frames.
+/// Without zero copy, a system call sends at most this many frames.
 const MAX_FRAMES_PER_SEND: u32 = 32;
 
 /// The kernel frees a queue some time after its last user has ended.
 const RELEASE_TIMEOUT: Duration = Duration::from_secs(2);
 const RETRY_DELAY: Duration = Duration::from_millis(10);
 
-/// The bytes of the memory file that are locked by the process that uses the rings, and by one that waits for them.
+/// The byte of the memory file that is locked by the process that uses the rings.
 const USER_LOCK_BYTE: u8 = 0;
+/// The byte that is locked by a process that waits for the rings.
 const SUCCESSOR_LOCK_BYTE: u8 = 1;
 
 /// The part of a queue that any thread may use.
@@ -137,7 +138,8 @@ impl Rings {
         Ok((rings, spare))
     }
 
-    /// Without the flag for copying, the kernel uses zero copy if the driver can.
+    /// Binds the socket, and waits if the queue is still busy. Without `XDP_COPY`, the kernel uses zero copy
+    /// if the driver supports it.
     fn bind(&self, interface: u32, zero_copy: bool) -> io::Result<()> {
         let copy_flag = if zero_copy { 0 } else { libc::XDP_COPY };
         let flags = libc::XDP_USE_NEED_WAKEUP | copy_flag;
@@ -170,6 +172,7 @@ impl Rings {
 
     fn map(queue: Queue, frames: Mapping) -> io::Result<Self> {
         let socket = &queue.socket;
+        // The kernel reports four offsets for each of the four rings; see `Ring::map`.
         let offsets = socket
             .get::<u64, 16>(libc::XDP_MMAP_OFFSETS)?
             .map(|offset| offset as usize);
@@ -239,7 +242,8 @@ impl Rings {
                 at: u64::from_ne_bytes(address) as usize,
                 length: u32::from_ne_bytes([l0, l1, l2, l3]) as usize,
             };
-            // Another core or the interface wrote it. Most queries have two cache lines.
+            // Another core or the interface wrote the frame, so it is not cached here. Most queries take two
+            // cache lines.
             let bytes = self.bytes(&frame);
             prefetch_index(&*bytes, 0);
             prefetch_index(&*bytes, 64);
@@ -287,7 +291,8 @@ impl Rings {
         if self.free.needs_wakeup() {
             self.queue.socket.wake_to_receive();
         }
-        // Older kernels show progress only when they have sent all frames that they found in the ring.
+        // Older kernels show progress only when they have sent all frames that they found in the ring. So the
+        // calls continue without visible progress, but only as often as these frames need.
         let mut unsent = self.unsent();
         let mut more_calls = 1..unsent.div_ceil(MAX_FRAMES_PER_SEND);
         while unsent > 0 && self.outgoing.needs_wakeup() {
@@ -332,7 +337,8 @@ impl Drop for Rings {
     }
 }
 
-/// A ring with entries of `SIZE` bytes. One side produces them and the other consumes them; both count for ever.
+/// A ring with entries of `SIZE` bytes. One side produces them and the other consumes them. Each side has a
+/// count that only increases, and `mask` turns a count into an index.
 struct Ring<const SIZE: usize> {
     memory: Mapping,
     producer_at: usize,

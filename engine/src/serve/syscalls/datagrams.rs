@@ -21,9 +21,9 @@ pub(super) type Control = [u64; 8];
 
 /// Received datagrams and their responses.
 ///
-/// The same headers are used for receiving and sending, because a response is in the buffer of its query and goes to
-/// its sender. The pointers in them never change, so the cost of a call depends on the number of datagrams, not on
-/// the size of the batch.
+/// The same headers are used for receiving and sending, because a response is in the buffer of its query and
+/// goes to its sender. The pointers in the headers never change, so the cost of a call depends on the number
+/// of datagrams received, not on the capacity of the batch.
 pub struct Batch {
     socket: Arc<OwnedFd>,
     slots: Box<[UnsafeCell<Slot>]>,
@@ -122,7 +122,8 @@ impl Batch {
         Ok(self.received)
     }
 
-    /// Sends the responses. Those that cannot be sent are lost, and datagrams without a response are skipped.
+    /// Sends the responses. A response that cannot be sent is lost, and datagrams without a response are
+    /// skipped.
     pub fn send(&mut self) {
         let mut response_count = 0;
         for number in 0..self.received {
@@ -149,6 +150,7 @@ impl Batch {
             // An error means that the first of the unsent responses cannot be sent. It is skipped.
             sent += result.map_or(1, |count| count.max(1) as usize);
         }
+        // Closing gaps has overwritten headers, so their pointers must be restored.
         if response_count < self.received {
             self.link_headers();
         }

@@ -49,7 +49,8 @@ fn retried(mut call: impl FnMut() -> c_int) -> io::Result<c_int> {
     }
 }
 
-/// Blocks all signals for this thread, and for threads that it starts, until dropped: Python handles them.
+/// Blocks all signals for this thread, and for threads that it starts, until this guard is dropped. Python
+/// handles the signals.
 pub struct SignalsBlocked(libc::sigset_t);
 
 impl SignalsBlocked {

@@ -12,7 +12,8 @@ use crate::serve::syscalls::datagrams::{clear_interface, Control};
 use crate::serve::syscalls::retried;
 use crate::serve::syscalls::sockets::{to_kernel, AddressStorage, ADDRESS_STORAGE_LENGTH};
 
-/// Where the response to a datagram goes, and the address that it leaves from: the one that received the datagram.
+/// Where the response to a datagram goes, and its source address, which is the address that received the
+/// datagram.
 pub struct ReturnPath {
     socket: Arc<OwnedFd>,
     client: AddressStorage,
@@ -41,7 +42,8 @@ impl ReturnPath {
 
     /// The path for a datagram that came through AF_XDP, and that `socket` would have received at `local_address`.
     pub fn between(socket: &Arc<OwnedFd>, local_address: IpAddr, client: SocketAddr) -> Self {
-        // `in_pktinfo` is interface, source and an unused address; `in6_pktinfo` is source and interface.
+        // The data of `in_pktinfo` is interface, source address and an unused address. The data of
+        // `in6_pktinfo` is source address and interface.
         let (level, kind, data) = match local_address {
             IpAddr::V4(local_address) => (
                 libc::IPPROTO_IP,

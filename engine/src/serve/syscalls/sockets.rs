@@ -149,7 +149,7 @@ pub fn local_port(socket: &OwnedFd) -> io::Result<u16> {
     Ok(from_kernel(&storage).map_or(0, |address| address.port()))
 }
 
-/// Storage for a socket address of either family: an IPv4 one is shorter.
+/// Storage for a socket address of either family. An IPv4 socket address is shorter, so it fits too.
 pub(super) type AddressStorage = sockaddr_in6;
 /// The size of `AddressStorage` in bytes.
 pub(super) const ADDRESS_STORAGE_LENGTH: socklen_t = size_of::<AddressStorage>() as socklen_t;

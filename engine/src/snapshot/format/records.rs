@@ -58,6 +58,8 @@ impl Reader<'_> {
 
 /// Checks data whose fields the engine uses.
 pub(super) fn checked_rdata(kind: u16, rdata: &[u8]) -> Result<&[u8], Unreadable> {
+    // Whether the data from this offset on is exactly one name. Numbers such as a priority precede it in some
+    // types.
     let is_name = |at: usize| rdata.get(at..).is_some_and(|name| Name::from_wire(name).is_ok());
     let is_valid = match kind {
         kind::A => rdata.len() == 4,
@@ -76,7 +78,7 @@ pub(super) fn checked_rdata(kind: u16, rdata: &[u8]) -> Result<&[u8], Unreadable
     }
 }
 
-/// Two names and five numbers (RFC 1035 section 3.3.13).
+/// Whether the data has two names and five numbers of four bytes (RFC 1035 section 3.3.13).
 fn is_soa(rdata: &[u8]) -> bool {
     let first = Name::read(rdata, 0);
     let second = first.and_then(|(_, at)| Name::read(rdata, at));

@@ -43,11 +43,13 @@ impl<'a> Reader<'a> {
         plans.get(self.u32()? as usize).ok_or_else(unknown)
     }
 
-    /// Most answers are one group with data of the same length, of which every query gets all. These are stored
-    /// without intermediate steps. Returns nothing, and reads nothing, for other answers and for invalid ones.
+    /// Reads the most common form of answer without intermediate steps: a single group whose records have the
+    /// same length, and are all sent to every query. Returns nothing, and reads nothing, for other answers
+    /// and invalid ones.
     fn simple_answer(&mut self, kind: u16, ttl: u32, answers: &mut Builder) -> Option<()> {
         let (&head, rest) = self.rest.split_first_chunk()?;
-        // The list of groups has one group (count 1, 0), which has no CNAMEs (0). The group's list of records follows.
+        // The seven bytes are: the draw of the groups; their count, 1, in two bytes; 0 for a group without
+        // CNAMEs; the draw of its records; their count in two bytes.
         let [draw::ALL | draw::ROTATE, 1, 0, 0, draw @ (draw::ALL | draw::ROTATE), low, high] = head else {
             return None;
         };
