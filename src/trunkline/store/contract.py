@@ -218,11 +218,11 @@ class Store(Protocol):
         """Makes all edits or none. Returns the revision of the store once the write is durable.
 
         With an `idempotency_key`, a client can repeat a write whose response was lost: the repetition changes
-        nothing and returns the revision of the first write, whatever it expects. Raises Conflict if the key belongs to
-        another request. A failed write does not use up its key.
+        nothing and returns the revision of the first write, without checking expected revisions. Raises Conflict if the
+        key belongs to another request. A failed write does not use up its key.
 
-        Edits without an effect make no revision. Raises Conflict if the store is not at `expected`, or a document not
-        at its own expected revision; ValueError for two edits of the same document.
+        Edits without an effect make no revision. Raises Conflict if the store is not at `expected`, or if a document is
+        not at the revision that its edit expects. Raises ValueError for two edits of the same document.
 
         A store that other nodes write to may be past `expected`; it accepts the edits if `recheck` finds that they fit.
 
@@ -231,7 +231,7 @@ class Store(Protocol):
         ...
 
     async def written_with(self, idempotency_key: IdempotencyKey) -> Write | None:
-        """The write with this idempotency key, without changes if it had no effect; None if there is none.
+        """The write with this idempotency key; None if there is none. A write that had no effect has no changes.
 
         Raises Conflict if the key belongs to another request. Keys are pruned with the history.
         """
@@ -240,7 +240,8 @@ class Store(Protocol):
     def watch(self, after: Revision) -> AsyncIterator[Write]:
         """All writes after that revision in order, each exactly once, then future ones as they are made.
 
-        Raises StoreUnreadable if the next one was pruned: read all documents again. Ends when the store is closed.
+        Raises StoreUnreadable if the next write was pruned; the caller must then read all documents again. The
+        iterator ends when the store is closed.
         """
         ...
 
@@ -259,9 +260,9 @@ class Store(Protocol):
     ) -> tuple[Write, ...]:
         """The last `limit` writes, newest first; with `before` only those older than that revision.
 
-        `since` and `until` are inclusive times; `by` is the author. With `kind` or `key` only writes that changed such
-        documents, and only these changes; `contains` is a part of the key, in any case of ASCII letters. `changes`
-        limits the number of changes in each write.
+        `since` and `until` are inclusive times; `by` is the author. `kind`, `key` and `contains` select documents: only
+        writes that changed them are returned, and only with these changes. `contains` is searched in the key, ignoring
+        the case of ASCII letters. `changes` limits the number of changes in each write.
         """
         ...
 
@@ -302,14 +303,14 @@ class Store(Protocol):
     async def prune(self, log: str, before: float) -> None:
         """Deletes entries from before that time.
 
-        Of STATUS, the last entry of each subject stays, so that `last_per_subject` remains correct from then on.
+        In the log STATUS, each subject keeps its last entry, so that `last_per_subject` remains correct from then on.
         """
         ...
 
     async def limit_logs(self, max_bytes: int) -> None:
         """Deletes the oldest entries of the logs in LIMITED_LOGS until all logs together take about `max_bytes`.
 
-        Of STATUS, the last entry of each subject stays.
+        In the log STATUS, each subject keeps its last entry.
         """
         ...
 

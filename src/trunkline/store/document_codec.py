@@ -49,7 +49,7 @@ def body_of(document: Document) -> Body:
 def config_of(contents: Contents, known: Config | None = None) -> Config:
     """All documents of a store. Raises StoreUnreadable, naming a document that this version cannot read.
 
-    Documents that are unchanged since the `known` config are taken from there.
+    Documents that are unchanged since the `known` config are reused instead of being parsed again.
     """
     known = known or Config()
     documents: dict[Key, Document] = {}
@@ -71,7 +71,7 @@ def config_after(
 ) -> Config:
     """The config after one more write. Documents that are `known` are not parsed again.
 
-    The `candidate` is a config from which the write may have been derived. If so, it is the result.
+    If the write was derived from the config `candidate`, that config is returned, at the revision of the write.
     """
     changes = [change for change in written.changes if change.kind in KINDS]
     keys = [(change.kind, change.key) for change in changes]

@@ -85,7 +85,7 @@ def require_known_revision(revision: Revision, first: Revision, last: Revision) 
 
 
 def stored_change(change: TextChange, revision: Revision) -> StoredChange:
-    """The change with objects instead of texts. The revision is named if a text cannot be read."""
+    """The change with objects instead of texts. `revision` is only for the error if a text cannot be read."""
     source = (change.kind, change.key, "in the history at revision", revision)
     before = None if change.before is None else JsonObject(change.before, source)
     after = None if change.after is None else JsonObject(change.after, source)

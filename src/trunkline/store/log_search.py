@@ -24,7 +24,7 @@ class LogQuery(NamedTuple):
 
 
 class Expiry(NamedTuple):
-    """Which entries are too old: `condition` is "at < ?" or "number < ?", and `value` is its variable."""
+    """Which entries are too old: `condition` is "at < ?" or "number < ?", and `value` replaces the question mark."""
 
     condition: str
     value: float

@@ -110,7 +110,8 @@ def _copy_and_convert(connection: sqlite3.Connection, path: Path, copy: Path) ->
 
 
 def _require_free_space(path: Path) -> None:
-    """Raises StoreUnreadable if the conversion might fill the disk. A node would try that again every few seconds."""
+    """Raises StoreUnreadable if the conversion might fill the disk. Otherwise the node would fill it again and again,
+    because it retries every few seconds."""
     needed = FREE_SPACE_FACTOR * path.stat().st_size
     if shutil.disk_usage(path.parent).free < needed:
         raise StoreUnreadable(Reason("store_needs_space", path=str(path), needed=math.ceil(needed / _MEGABYTE)))

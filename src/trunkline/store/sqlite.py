@@ -60,12 +60,12 @@ class SqliteStore:
         self._replacements = 0
         """How often `replace` has replaced all documents."""
         self._writes_in_use = WeakValueDictionary[Revision, KnownWrites]()
-        """The writes that follow each revision, as long as a watch uses them. All watches get the same objects."""
+        """The writes that follow each revision, as long as a watch uses them. All watches share these objects."""
         self._newest_write: KnownWrites | None = None
         """Keeps the last write in memory until the watches have fetched it."""
         self._requested_writes = 0
-        """The number of writes requested so far. No other process writes to the file, so what was read stays true while
-        this number is the same."""
+        """The number of writes requested so far. No other process writes to the file, so the cached results below stay
+        valid until this number changes."""
         self._cached_revision: tuple[int, Revision] = (-1, 0)
         """A value of `_requested_writes`, and the revision after these writes."""
         self._cached_unused_key: tuple[int, IdempotencyKey | None] = (-1, None)
@@ -121,7 +121,7 @@ class SqliteStore:
         return await self._request_write(edits, WriteInfo(at, by, why), expected, idempotency_key, copied_keys=())
 
     async def copy_write(self, write: Write, used_keys: Sequence[UsedToken]) -> None:
-        """Repeats the next write of the store that this one copies, and adds the idempotency keys used until then."""
+        """Repeats the next write of the source that this store copies, and adds the idempotency keys used so far."""
         edits = [Edit(change.kind, change.key, change.after) for change in write.changes]
         info = WriteInfo(write.at, write.by, write.why)
         await self._request_write(edits, info, expected=write.revision - 1, key=None, copied_keys=used_keys)
@@ -149,7 +149,7 @@ class SqliteStore:
                 self._newest_write = KnownWrites([write])
                 self._writes_in_use[revision] = self._newest_write
                 revision = write.revision
-                # Not after the await: the write is made even if the caller has been cancelled.
+                # Notify from this thread, not after the await: the write is made even if the caller was cancelled.
                 loop.call_soon_threadsafe(self._notifier.notify)
             self._cached_revision = (requested_writes, revision)
             return revision
@@ -178,12 +178,12 @@ class SqliteStore:
         return write
 
     def show(self, writes: KnownWrites) -> None:
-        """Gives watches the next write although the disk has no space for it, as long as the list exists."""
+        """Gives watches a write that the disk has no space for. They get it as long as the caller keeps the list."""
         self._writes_in_use[writes[0].revision - 1] = writes
         self._notifier.notify()
 
     async def changes_by(self, edits: Sequence[Edit]) -> tuple[StoredChange, ...]:
-        """What a write of these edits would change now. Raises Conflict if the write would."""
+        """What a write of these edits would change now. Raises Conflict if they do not fit the documents."""
         return await self._run(lambda: tuple(stored_change(change, 0) for change in self._documents.changes_by(edits)))
 
     async def replace(self, contents: Contents, last: Write, used_keys: Sequence[UsedToken] = ()) -> None:
@@ -201,7 +201,7 @@ class SqliteStore:
         self._notifier.notify()
 
     async def add_used_keys(self, used_keys: Sequence[UsedToken]) -> None:
-        """Adds idempotency keys of the store that this one copies."""
+        """Adds idempotency keys from the source that this store copies."""
         await self._thread.run_transaction(lambda: self._used_keys.add(used_keys))
 
     async def used_keys_between(self, first: Revision, last: Revision, limit: int) -> tuple[UsedToken, ...]:
@@ -237,7 +237,7 @@ class SqliteStore:
         is_newest = self._cached_revision == (self._requested_writes, revision)
         if not is_newest:
             return None
-        # Not at once: other watches were notified too, and may not have fetched the write yet.
+        # The write is released later, because other watches were notified too, and may not have fetched it yet.
         asyncio.get_running_loop().call_soon(self._release_newest_write)
         return ()
 

@@ -17,7 +17,7 @@ MIN_INTERVAL = 10.0
 """Seconds from one search to the next."""
 
 MAX_SHARE = 0.01
-"""The share of the time that searches may take: each reads the whole file."""
+"""The largest share of the time that is spent on searches. Each search reads the whole file."""
 
 _DAMAGE_CODES = (sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB)
 

@@ -34,7 +34,7 @@ class Documents:
         self._cache: dict[Key, StoredParts] = {}
 
     def clear_cache(self) -> None:
-        """Must be called when a transaction has failed, because the cache may have its changes."""
+        """Empties the cache. Call this when a transaction has failed, because the cache may contain its changes."""
         self._cache.clear()
 
     def read(self, kinds: Sequence[str] = ()) -> tuple[StoredDocument, ...]:
@@ -69,7 +69,7 @@ class Documents:
                 id_list = parts.id_list
                 if diff:
                     diffs[change.document] = diff
-            elif is_large(change.before):
+            elif is_large(change.before):  # the document is small or deleted now, so its parts are removed
                 write_parts(self._connection, (), old=self._take_parts(change.document))
             if change.after is not None:
                 rows.append((change.kind, change.key, body, revision, id_list))
@@ -122,7 +122,8 @@ class Documents:
         return parts, diff_of_ranges(old.texts, ranges, text)
 
     def _take_parts(self, key: Key) -> StoredParts:
-        """The present parts of a document, which are removed from the cache; none for a small or missing document."""
+        """Returns the present parts of a document, and removes them from the cache. A small or missing document has
+        no parts."""
         row = self._connection.execute("SELECT parts FROM documents WHERE kind = ? AND key = ?", key).fetchone()
         (id_list,) = row or (None,)
         parts = NO_PARTS if id_list is None else self._read_parts(key, id_list)

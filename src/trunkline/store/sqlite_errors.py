@@ -1,4 +1,4 @@
-"""Transactions, and the errors of SQLite and of the file system as errors with a cause and a remedy."""
+"""Runs transactions, and translates errors of SQLite and of the file system into errors with a cause and a remedy."""
 
 from __future__ import annotations
 

@@ -27,7 +27,7 @@ LOCK_TIMEOUT = 1.0
 def open_file(path: Path, *, create: bool = True, read_only: bool = False) -> tuple[sqlite3.Connection, TextIOWrapper]:
     """Returns a connection to the store at `path`, and the lock that excludes other processes until it is closed.
 
-    A missing file is created, unless `create` is False: then there was a store, and a new one would hide the loss.
+    A missing file is created. Pass `create=False` if a store must already exist, because a new one would hide its loss.
     A file of an older format is converted. With `read_only` the file keeps its format, and writes fail.
 
     The lock file is `path` with ".lock" added; it stays when the store is closed. Raises StoreUnreadable with the

@@ -1,8 +1,8 @@
 """Stores log entries of the same time as a group, so that a change of many names costs little.
 
 A row of `entry_groups` has the time, and the number of its first entry; the other entries have the following numbers.
-The entries are in a row of `group_contents`, which equal groups share: `members` is compressed JSON, and `kinds` and
-`words` have each kind and text once, for searches.
+The entries are in a row of `group_contents`, which equal groups share. Its column `members` has the entries as
+compressed JSON. The columns `kinds` and `words` are for searches, and list each kind and each text once.
 """
 
 from __future__ import annotations
@@ -31,12 +31,12 @@ MAX_SORTED_GROUPS = 5000
 """Up to this many matching groups are looked up and sorted. With more, the newest groups are scanned for matches."""
 
 MAX_CACHED_CONTENTS = 1000
-"""Contents whose matching entries a search keeps in memory."""
+"""Rows of `group_contents` for which a search keeps the matching entries in memory."""
 
 _HAS_MATCHING_CONTENTS = """contents IN (
     SELECT id FROM group_contents WHERE log = ? AND instr(kinds, ?) AND instr(words, ?) AND instr(words, ?)
 )"""
-"""The condition for groups that contain a kind and two texts."""
+"""The condition for groups that may match a search. Its variables are the log, kind, key and search text."""
 
 
 class _Member(NamedTuple):
@@ -73,7 +73,8 @@ def read_log(connection: sqlite3.Connection, query: LogQuery) -> Iterator[LogEnt
 
 
 def latest_entries(connection: sqlite3.Connection, log: str, until: float) -> Iterator[LogEntry]:
-    """The entries of the last group with each contents up to that time. They include the last entry of each subject."""
+    """The entries of all groups up to that time; of groups with equal contents, only the newest group counts. The
+    result includes the last entry of each subject."""
     query = "SELECT max(number), at, contents FROM entry_groups WHERE log = ? AND at <= ? GROUP BY contents"
     for first_number, at, contents_id in connection.execute(query, (log, until)).fetchall():
         for number, member in enumerate(_read_members(connection, contents_id), first_number):

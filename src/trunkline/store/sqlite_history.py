@@ -31,14 +31,18 @@ FROM (
 ) AS undone
 WHERE before IS NOT NULL OR diff IS NOT NULL
 """
-"""The documents that existed at a revision and have changed since, each with its first later change and the revision
-of its last earlier one. SQLite takes `before` and `diff` from the row that has the minimum."""
+"""The documents that existed at `:revision` and have changed since.
+
+The columns are: kind, key, the text before the first later change, whether that change is stored as a diff, and the
+revision of the last change up to `:revision` (`:floor` if it was pruned). In the subquery, SQLite takes `before` and
+`diff` from the row with `min(revision)`.
+"""
 
 _PRUNING_RANGE = """
 SELECT coalesce(min(revision), 0), coalesce((SELECT min(revision) - 1 FROM writes WHERE at >= ?), max(revision), 0)
 FROM writes
 """
-"""The revisions of the first write, and of the last write before a time."""
+"""Two revisions: the first write in the history, and the last write before a time."""
 
 
 class WriteInfo(NamedTuple):
@@ -205,7 +209,7 @@ class History:
         """The changes of a large document from that revision on, computed backwards from its present text."""
         source = (kind, key, "in the history")
         whole_text = self._documents.text_of(kind, key)
-        diffs: list[TextDiff] = []  # they lead back from `whole_text`
+        diffs: list[TextDiff] = []  # newest first; undoing them on `whole_text` gives the earlier versions
         after = None if whole_text is None else JsonObject(whole_text, source)
         changes = {}
         query = """SELECT revision, before, diff FROM changes WHERE key = ? AND kind = ? AND revision >= ?

@@ -25,7 +25,8 @@ class UsedKeys:
         return use
 
     def between(self, first: Revision, last: Revision, limit: int) -> tuple[UsedToken, ...]:
-        """The keys used at these revisions. Above the limit, old keys of writes without effect are left out first."""
+        """The keys used from revision `first` to `last`. If there are more than `limit`, the oldest keys of writes
+        without effect are left out first."""
         return self._select("WHERE revision BETWEEN ? AND ? ORDER BY made DESC, at DESC LIMIT ?", [first, last, limit])
 
     def newest(self, limit: int) -> tuple[UsedToken, ...]:

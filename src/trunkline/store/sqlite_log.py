@@ -32,7 +32,7 @@ SELECT number, contents, 3 * length(log) + 70 FROM entry_groups WHERE number < :
 ORDER BY number DESC LIMIT :limit
 """
 """Entries and groups, newest first: the number, the id of a group's contents, and the approximate bytes of the row with
-its indexes."""
+its indexes. A column counts once more for each index that has it, and 70 bytes stand for numbers and overhead."""
 
 _CONTENTS_SIZE = """
 SELECT coalesce(sum(length(members) + length(CAST(words AS BLOB)) + length(kinds) + 2 * length(log || digest) + 70), 0)
@@ -83,7 +83,7 @@ def last_per_subject(connection: sqlite3.Connection, log: str, until: float | No
 def prune(connection: sqlite3.Connection, log: str, expiry: Expiry, after: int, limit: int) -> int | None:
     """Deletes up to `limit` expired entries outside of groups, with numbers above `after`; inside a transaction.
 
-    Of STATUS, the last entry of each subject stays. Returns the number after which to continue; None at the end.
+    In the log STATUS, each subject keeps its last entry. Returns the number after which to continue; None at the end.
     """
     query = f"""SELECT number, key, kind FROM entries WHERE log = ? AND {expiry.condition} AND number > ?
     ORDER BY number LIMIT ?"""
@@ -162,7 +162,8 @@ def _matching_rows(connection: sqlite3.Connection, query: LogQuery, limit: int) 
 
 
 def _is_last_expired_status(connection: sqlite3.Connection, key: str, kind: str, number: int, expiry: Expiry) -> bool:
-    """Whether the subject has no newer expired entry. With the +, SQLite uses the index on the subject."""
+    """Whether the subject has no newer expired entry."""
+    # A + keeps SQLite from using an index on the column that follows it, so it uses the index on the subject.
     query = f"""SELECT 1 FROM entries WHERE log = ? AND key = ? AND kind = ? AND +number > ? AND +{expiry.condition}
     LIMIT 1"""
     return connection.execute(query, (STATUS, key, kind, number, expiry.value)).fetchone() is None

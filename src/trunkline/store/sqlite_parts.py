@@ -53,5 +53,5 @@ def write_parts(connection: sqlite3.Connection, texts: Sequence[str], old: Store
 
 
 def _listed(ids: Collection[int]) -> str:
-    """The ids as SQL literals: there may be more than a statement can have variables."""
+    """The ids as SQL literals, because their number may exceed SQLite's limit of variables in a statement."""
     return ",".join(f"{part_id:d}" for part_id in ids)

@@ -1,7 +1,7 @@
 """The tables of a SQLite store, and statements for many rows.
 
-Python lets other threads run at each step of SQLite, and then has to wait for them. While a node checks servers, a
-statement for each row would take five times as long.
+At each step of SQLite, Python lets other threads run, and then has to wait for them. So one statement handles many
+rows: while a node checks servers, a statement for each row would take five times as long.
 """
 
 from __future__ import annotations
@@ -107,7 +107,7 @@ def insert(connection: sqlite3.Connection, table: str, rows: Iterable[Sequence[o
 def find_documents(
     connection: sqlite3.Connection, keys: Iterable[tuple[str, str]]
 ) -> Iterator[tuple[str, str, str, int, str | None]]:
-    """The rows of the documents with these kinds and keys, as far as they exist."""
+    """The rows of the documents with these kinds and keys. Documents that do not exist are left out."""
     for batch in _batches(keys):
         query = f"SELECT documents.* FROM {_DOCUMENTS_WITH_KEYS.format(batch.placeholders)}"
         yield from connection.execute(query, batch.values)
@@ -131,6 +131,7 @@ def all_of(conditions: Iterable[str]) -> str:
 
 
 def _batches(rows: Iterable[Sequence[object]]) -> Iterator[_Batch]:
+    """Splits rows into batches of at most MAX_VALUES values."""
     remaining = iter(rows)
     for first_row in remaining:
         columns = len(first_row)

@@ -59,7 +59,7 @@ class StoreThread:
         try:
             return await asyncio.get_running_loop().run_in_executor(self._executor, self._execute, operation)
         except EntryUnreadable:
-            raise  # only its reader gets the error; the store remains usable
+            raise  # only the caller that read the entry gets the error; the store remains usable
         except StoreUnreadable as failure:
             self._failure = failure
             raise

@@ -29,12 +29,12 @@ class Replacement(NamedTuple):
 
 
 TextDiff = tuple[Replacement, ...]
-"""Replacements in ascending order. They are applied one after the other, so each position is that in the new text."""
+"""Replacements in ascending order. They are applied one after the other, so each position refers to the new text."""
 
 
 class EarlierObject(JsonObject):
-    """A large JSON object before some changes. `diffs` lead back from `later_text`, the newest first; the first `count`
-    of them are undone.
+    """An earlier version of a large JSON object. Its text is computed from `later_text` by undoing the first `count`
+    of the `diffs`, which are ordered newest first.
 
     Neither the text nor the fields are cached, because a history may have hundreds of such objects.
     """
@@ -64,7 +64,7 @@ class EarlierObject(JsonObject):
 
 
 def diff_of(change: StoredChange) -> TextDiff | None:
-    """The difference as which a SQLite store keeps this change; None if it keeps whole texts."""
+    """The difference that a SQLite store keeps for this change; None if the store keeps whole texts."""
     return change.before.next_diff if isinstance(change.before, EarlierObject) else None
 
 
@@ -87,10 +87,12 @@ def apply_diff(text: str, replacements: Iterable[Replacement]) -> str:
     """The text after the replacements. Raises EntryUnreadable if the text lacks what is to be replaced."""
     parts = cut(text)  # there may be thousands of replacements, and each copies only its part
     for offset, before, after in replacements:
+        # Find the part in which the replacement begins, and make the offset relative to that part.
         start = 0
         while offset > len(parts[start]) and start + 1 < len(parts):
             offset -= len(parts[start])
             start += 1
+        # Join the following parts to it until it contains the whole replaced text.
         stop = start + 1
         part = parts[start]
         while len(part) < offset + len(before) and stop < len(parts):
@@ -135,7 +137,8 @@ def _replacement(parts: Sequence[str], changed: ChangedRange) -> Replacement:
 
 
 def _common_prefix_length(left: str, right: str) -> int:
-    """Uses a binary search, because comparing slices is much faster than a loop over characters."""
+    """The number of equal characters at the start of two texts. This uses a binary search, because comparing slices is
+    much faster than a loop over characters."""
 
     def differ_up_to(index: int) -> bool:
         return left[: index + 1] != right[: index + 1]

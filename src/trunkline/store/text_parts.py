@@ -13,13 +13,13 @@ LARGE_TEXT_LENGTH = 200_000
 """A text with at least this many characters is handled in parts."""
 
 PART_LENGTH = 16_000
-"""A text is cut into parts with one to two times this many characters."""
+"""The shortest length of a part in characters. A part may be up to twice as long."""
 
 MAX_INSERTION_LENGTH = 100_000
 """Characters that are searched for the next unchanged part. After a longer insertion, the rest counts as changed."""
 
 MAX_SKIPPED_LENGTH = 1_000_000
-"""Characters of changed parts that are searched in addition. Without a limit, comparing unrelated texts is slow."""
+"""The most characters by which changed parts extend that search. Without a limit, comparing unrelated texts is slow."""
 
 
 class ChangedRange(NamedTuple):
@@ -62,7 +62,8 @@ def changed_ranges(parts: Sequence[str], new_text: str) -> Iterator[ChangedRange
 def find_part(part: str, text: str, position: int, skipped_length: int = 0) -> int:
     """Where the part begins in the text, at `position` or soon after; -1 if it is not found.
 
-    `skipped_length` is the length of the changed parts that precede it, whose new text may come first.
+    `skipped_length` is the length of the changed parts before this part. Their new text may precede it, so the search
+    goes that much further.
     """
     if text.startswith(part, position):
         return position
@@ -77,7 +78,8 @@ def parts_after(parts: Sequence[str], ranges: Sequence[ChangedRange]) -> list[st
     for changed in ranges:
         new_parts += parts[copied_until : changed.start]
         text = changed.text
-        if new_parts and len(text) < PART_LENGTH // 2:  # or many small changes would leave many small parts
+        # A short text joins the previous part. Otherwise many small changes would leave many small parts.
+        if new_parts and len(text) < PART_LENGTH // 2:
             text = new_parts.pop() + text
         if text:
             new_parts += cut(text)

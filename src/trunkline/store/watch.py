@@ -1,6 +1,6 @@
 """Watches without queues: a watcher reads new writes, and then waits until it is notified of more.
 
-The store keeps nothing for a watch, so a cancelled one leaves nothing behind, and a slow one costs no memory.
+The store keeps no state for a watch, so a cancelled watch needs no cleanup, and a slow watch costs no memory.
 """
 
 from __future__ import annotations

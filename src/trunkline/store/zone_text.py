@@ -20,7 +20,7 @@ CHUNK_SIZE: Final = 2000
 """A chunk has between this many and twice this many record sets."""
 
 MAX_CACHED_FIELDS: Final = 4
-"""Maximum number of record fields, over all zones, whose chunks are cached. Each may take many megabytes."""
+"""How many record fields, over all zones, have their chunks cached. The chunks of one field may take many megabytes."""
 
 _PLACEHOLDER: Final = "NaN"
 """Replaces an unchanged chunk while a text is parsed. It triggers `parse_constant`, and no stored text contains it."""
@@ -75,7 +75,7 @@ def zone_of(body: Body, earlier: Zone) -> Zone:
 def _parse_changed_chunks(body: JsonObject, earlier: Zone) -> tuple[Mapping[str, Any], Sequence[RecordSet]]:
     """Parses the body, but puts a _Chunk wherever the text has a whole chunk of the earlier version.
 
-    Returns the fields of the body, and the earlier record sets of all other chunks.
+    Returns the fields of the body, and the record sets of the earlier chunks that were not found in the text.
     """
     text = body.text
     chunks = [chunk for field in sorted(RECORD_FIELDS) for chunk in _chunks_of(earlier, field)]
@@ -104,7 +104,7 @@ def _parse_changed_chunks(body: JsonObject, earlier: Zone) -> tuple[Mapping[str,
 
 
 def _record_sets(items: Iterable[Any], reusable: Mapping[Any, RecordSet]) -> tuple[RecordSet, ...]:
-    """The record sets in a list of chunks and JSON objects. Those in `reusable` are not validated again."""
+    """The record sets in a list of chunks and JSON objects. Record sets in `reusable` are not validated again."""
     known_fields = RecordSet.model_fields.keys()
     record_sets: list[RecordSet] = []
     for item in items:
@@ -134,13 +134,13 @@ def _chunks_of(zone: Zone, field: str) -> Sequence[_Chunk]:
 
 def _reuse_chunks(records: Sequence[RecordSet], cached: Sequence[_Chunk]) -> Iterator[_Chunk]:
     """All record sets in chunks: the cached chunks that still fit, and new ones between them."""
-    # Small chunks are not reused, so that their record sets join those that are added next to them.
+    # Small chunks are not reused, so that they merge with the record sets that are added next to them.
     by_first_record = {id(chunk.records[0]): chunk for chunk in cached if len(chunk.records) >= CHUNK_SIZE // 2}
     changed_from = 0
     index = 0
     while index < len(records):
         chunk = by_first_record.get(id(records[index]))
-        # Comparing record sets that are the same objects takes a nanosecond each.
+        # This comparison is fast: unchanged record sets are the same objects, and take a nanosecond each.
         if chunk and records[index : index + len(chunk.records)] == chunk.records:
             yield from _new_chunks(records[changed_from:index])
             yield chunk
