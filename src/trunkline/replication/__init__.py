@@ -1,1 +1,1 @@
-"""Following another node: its documents are copied here, and what is written here is written there."""
+"""Lets nodes share documents and health reports. Each node keeps a copy, and sends its writes to a primary or etcd."""

@@ -73,7 +73,7 @@ class ClusterWatch:
     async def _update_schemas(self) -> None:
         """Keeps the stored schemas current. This is a separate loop, because a write may wait for a long time."""
         while True:
-            with suppress(TrunklineError):  # the store reports that it takes no writes
+            with suppress(TrunklineError):  # the store itself reports that it accepts no writes
                 await announce_schema(self._members)
                 await withdraw_schemas(self._members)
             await asyncio.sleep(CHECK_INTERVAL)
@@ -146,7 +146,8 @@ class ClusterWatch:
         self._node.publish_all()
 
     async def _remove_unreachable(self) -> None:
-        """Removes nodes that have been unreachable for `settings.retention.node_days`, since this process started."""
+        """Removes nodes that have been unreachable for `settings.retention.node_days`. Only the time since the start of
+        this process counts."""
         days = self._node.config.settings.retention.node_days
         if not self._members.is_alerting():
             return
@@ -159,13 +160,14 @@ class ClusterWatch:
         """Whether another node answers differently from the same revision. Empty digests are not compared.
 
         The other node's digest is up to a heartbeat old, and a server may fail and recover again and again. So it is
-        compared with all recent digests of this node: copying all documents would delay the next failover.
+        compared with all recent digests of this node. A false alarm would copy all documents, and so delay the next
+        failover.
         """
         is_comparable = _is_current(other) and bool(own_status.digest and other.digest)
         return is_comparable and own_status.published == other.published and other.digest not in self._digests
 
     def _lasts(self, code: str, name: str, seconds: float, *, exists: bool) -> bool:
-        """Whether a problem of a node has existed for so many seconds. `exists` says whether it exists now."""
+        """Whether a problem of a node has lasted for at least `seconds`. `exists` says whether it exists now."""
         if not exists:
             self._since.pop((code, name), None)
             return False
@@ -176,7 +178,7 @@ class ClusterWatch:
     def _report_rollout(self, others: Iterable[Member]) -> None:
         """Reports that the rollout of new documents is held, at this node or at one of the `others`.
 
-        The problem ends when documents are applied, not when newer documents begin to wait.
+        A reported problem lasts until the documents are applied. It does not end when newer documents begin to wait.
         """
         staged = self._node.staged
         is_reported = any(problem.code == ROLLOUT for problem in self._node.problems.present)
@@ -205,7 +207,8 @@ class ClusterWatch:
 def nodes_behind(own_status: Member, others: Collection[Member]) -> set[str]:
     """The nodes that should use the revision of this node, and do not.
 
-    No node counts during a rollout, or while the primary is silent, even if it does not count as unreachable yet.
+    The result is empty during a rollout. It is also empty while the primary is silent, even before the primary counts
+    as unreachable.
     """
     is_primary_silent = any(member.role is NodeRole.PRIMARY and not _is_current(member) for member in others)
     if is_primary_silent or any(member.rollout is not RolloutState.CURRENT for member in (own_status, *others)):
@@ -214,5 +217,5 @@ def nodes_behind(own_status: Member, others: Collection[Member]) -> set[str]:
 
 
 def _is_current(member: Member) -> bool:
-    """Whether a node sent its status recently. A node that did not is only reported as unreachable."""
+    """Whether a node sent its status recently. Other nodes are not compared; they are only reported as unreachable."""
     return member.heard is not None and time.time() - member.heard < MAX_STATUS_AGE

@@ -50,7 +50,7 @@ def _change_as_diff(change: StoredChange) -> StoredChange | DiffChange:
 
 
 def applied(write: DiffWrite, texts_before: Texts) -> Write:
-    """The whole write, from the texts of its objects before it. Raises DiffMismatch."""
+    """The whole write, computed from the texts that its objects had before the write. Raises DiffMismatch."""
     changes = []
     for change in write.changes:
         if isinstance(change, DiffChange):
@@ -63,7 +63,7 @@ def applied(write: DiffWrite, texts_before: Texts) -> Write:
 
 
 def reconstructed(write: DiffWrite, later_texts: Texts) -> Write:
-    """The whole write, from the texts of its objects after it. Raises DiffMismatch."""
+    """The whole write, computed from the texts that its objects had after the write. Raises DiffMismatch."""
     changes = []
     for change in write.changes:
         if isinstance(change, DiffChange):
@@ -136,7 +136,7 @@ def large_keys(edits: Iterable[Edit]) -> list[Key]:
 
 
 async def stored_texts(store: SqliteStore, keys: Iterable[Key]) -> Texts:
-    """The present texts of those objects that exist."""
+    """The present texts of these objects. Objects that do not exist are left out."""
     texts = {}
     for kind, key in keys:
         text = await store.text_of(kind, key)

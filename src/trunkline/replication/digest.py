@@ -18,8 +18,10 @@ class AnswersDigest:
         self._last_digest = ""
 
     def of(self, snapshot: Snapshot) -> str:
-        """The digest as 16 hexadecimal digits, which do not depend on the order of the answers. The names of a snapshot
-        are read only once, although nodes compare their digests each second."""
+        """The digest as 16 hexadecimal digits. It does not depend on the order of the answers.
+
+        It is computed only once for each snapshot, because nodes compare their digests each second.
+        """
         if snapshot is not self._last_snapshot:
             self._last_digest = self._compute(snapshot)
             self._last_snapshot = snapshot
@@ -36,7 +38,7 @@ class AnswersDigest:
             if former is not steered:
                 name_hash = self._hash(steered)
             self._name_hashes[key] = steered, name_hash
-            total ^= name_hash
+            total ^= name_hash  # XOR gives the same result in any order
         return f"{total:016x}"
 
     def _hash(self, steered: Steered) -> int:

@@ -17,10 +17,10 @@ RETAINED_WRITES = 1000
 """Writes that are kept before a checkpoint, so that a node that was offline briefly need not copy all documents."""
 
 MAX_DATABASE_BYTES = 200_000_000
-"""Above this size of etcd's database, all writes in the checkpoint are deleted. etcd's default limit is 2 GB."""
+"""Above this size of etcd's database, no writes are kept before a checkpoint. etcd's default limit is 2 GB."""
 
 ORPHANED_AFTER = 3600.0
-"""Seconds that a node has to store the key of a large value, after it has stored the parts."""
+"""Seconds after which parts count as orphaned if their node has not stored the key that refers to them."""
 
 MAX_DELETED_AT_ONCE = 100
 """Writes that one request deletes. Thousands would exceed its time limit."""
@@ -39,7 +39,7 @@ class Checkpoint:
 
 
 class EtcdCheckpoints:
-    """Saves and reads the checkpoint under a key prefix, and deletes what it makes needless."""
+    """Saves and reads the checkpoint under a key prefix, and deletes the writes that a checkpoint replaces."""
 
     def __init__(self, etcd: EtcdClient, values: EtcdValues) -> None:
         self._etcd = etcd
@@ -82,7 +82,7 @@ class EtcdCheckpoints:
         await self.compaction.compact(etcd_revision, earlier=former.changed or 1)
 
     async def is_database_large(self) -> bool:
-        """Whether etcd's database needs a checkpoint soon."""
+        """Whether etcd's database is so large that a checkpoint should free space."""
         return await self._etcd.used_bytes() > MAX_DATABASE_BYTES
 
     async def delete_orphaned_parts(self) -> None:
@@ -91,6 +91,7 @@ class EtcdCheckpoints:
             return
         present = await self._values.all_parts()
         checkpoint = await self.last()
+        # The candidates existed at the last search too. Those that a write or an offer refers to are no orphans.
         orphans = (self._scanned_parts & present) - {checkpoint.id}
         for first, end in (("writes/", "writes0"), ("requests/", "requests0")):
             keys = self._values.range(first, end, MAX_SCANNED_AT_ONCE)

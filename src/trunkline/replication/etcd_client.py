@@ -36,7 +36,7 @@ COMPACTED = 11
 UNAUTHENTICATED = 16  # a missing or expired token
 
 FINAL_CODES = {INVALID_ARGUMENT, UNKNOWN_LEASE, PERMISSION_DENIED, NO_SPACE, COMPACTED}
-"""The codes that all members would return."""
+"""The codes that all members would return, so that trying another member does not help."""
 
 OUTDATED_TOKEN = (
     "revision of auth store is old",
@@ -50,7 +50,8 @@ AUTHENTICATION_OFF = "authentication is not enabled"
 
 
 POLL_INTERVAL = 1.0
-"""Seconds between reads of a watched key: a member without a connection to the others sends no events."""
+"""Seconds between reads of a watched key. They are needed because a member that has lost its connection to the others
+sends no events."""
 
 WATCH_RETRY_DELAY = 0.1
 """Seconds until a watch request is sent again after it has ended."""
@@ -71,8 +72,8 @@ class EtcdRefusal(Unreachable):
 
 @dataclass(frozen=True, slots=True)
 class _Response:
-    """The response of one member. If it refused the request or failed, `problem` says why. `final_code` is set if all
-    other members would refuse the request too."""
+    """The response of one member. If the member refused the request or failed, `problem` says why. `final_code` is set
+    if all other members would refuse the request too."""
 
     body: Any
     problem: str = ""
@@ -122,7 +123,8 @@ class EtcdClient:
         return ranges_in(response), int(response["header"]["revision"])
 
     async def transact(self, transaction: Transaction) -> Result:
-        """Sends a transaction. After Unreachable it may have been committed, or still be: see `EtcdValues.commit`."""
+        """Sends a transaction. After Unreachable, it may have been committed, or may be committed later; see
+        `EtcdValues.commit`."""
         response = await self._request("/v3/kv/txn", transaction.body())
         return transaction.result(response)
 
@@ -135,12 +137,12 @@ class EtcdClient:
         await self._request("/v3/kv/deleterange", keys.body())
 
     async def lease(self, seconds: int) -> int:
-        """Creates a lease that expires after so many seconds, and returns its id."""
+        """Creates a lease that expires after `seconds`, and returns its id."""
         response = await self._request("/v3/lease/grant", {"TTL": seconds})
         return int(response["ID"])
 
     async def used_bytes(self) -> int:
-        """The size of the database of the member that responds; 0 if this user may not know it."""
+        """The size of the database of the member that responds; 0 if this user is not allowed to read it."""
         status = await self._status()
         return int(status.get("dbSizeInUse", 0))
 
@@ -176,8 +178,8 @@ class EtcdClient:
             return {}
 
     async def watch(self, key: str, since: int) -> AsyncIterator[Any]:
-        """What a member reports of a key from the etcd revision `since` on, or from now on if that is 0. Ends when the
-        member closes the connection."""
+        """Yields a member's messages about changes of a key, from the etcd revision `since` on; with 0, from now on.
+        Ends when the member closes the connection."""
         url = self.urls[self._last_member]
         body = {"create_request": {"key": encoded(key), "start_revision": since}}
         timeout = httpx.Timeout(TIMEOUT, read=None)
@@ -214,7 +216,8 @@ class EtcdClient:
                         problems.add(response.problem)
                         await asyncio.sleep(RETRY_DELAY)
         except TimeoutError:
-            problem = min(problems, default="no member answers")  # a changing message would be logged each time
+            # Always choose the same problem, because each change of the message would be logged.
+            problem = min(problems, default="no member answers")
             raise Unreachable(f"etcd does not answer: {problem}") from None
         finally:
             for request in requests:
@@ -233,13 +236,14 @@ class EtcdClient:
             self._last_member = number
             return _Response(result)
         message = result.get("message", response.reason_phrase)
-        code = PERMISSION_DENIED if "permission denied" in message else result.get("code")  # it may have no code
+        # etcd may report a denied permission without its code.
+        code = PERMISSION_DENIED if "permission denied" in message else result.get("code")
         is_final = not self._login.is_outdated(headers, result) and code in FINAL_CODES
         return _Response(None, f"{url}: {message}", code if is_final else 0)
 
 
 def _json_of(response: httpx.Response) -> Any:
-    """The object in a response. Raises HTTPError with the text of any other response, and its likely cause."""
+    """The JSON object in a response. For any other content, raises HTTPError with the text and its likely cause."""
     with suppress(ValueError):
         body = response.json()
         if isinstance(body, dict):
@@ -258,8 +262,10 @@ def _tls_verification(urls: Sequence[str]) -> Any:
 
 
 class EtcdLogin:
-    """The account at one etcd cluster. Without a user, no token is needed. Tokens expire after some time, and JWT
-    tokens also with each change of users and roles."""
+    """The account at one etcd cluster. Without a user, no token is needed.
+
+    Tokens expire after some time. JWT tokens also expire with each change of users and roles.
+    """
 
     def __init__(self, http: httpx.AsyncClient, user: str, password: str) -> None:
         self._http = http
@@ -325,10 +331,13 @@ class EtcdWatch:
         self._last_since = 0
 
     async def wait(self, since: int, within: float) -> None:
-        """Returns when the key may have changed, or after `within` seconds. `since` is the etcd revision that follows
-        the last known change. A key that is older, because etcd has lost its data or was restored, has changed too."""
+        """Returns when the key may have changed, or after `within` seconds.
+
+        `since` is the etcd revision that follows the last known change. A key with an older revision counts as changed
+        too: etcd has then lost its data, or was restored.
+        """
         if since < self._last_since:
-            await self.close()  # the watch has reported changes from before that loss
+            await self.close()  # etcd has lost data, so the changes that the watch has reported no longer count
         self._last_since = since
         deadline = time.monotonic() + within
         while self._changed < since and time.monotonic() < deadline:
@@ -361,7 +370,7 @@ class EtcdWatch:
                         self._changed = max(self._changed, *revisions)
                         since = self._changed + 1
                         self._event.set()
-                    if result.get("canceled"):  # such as for a revision that was compacted
+                    if result.get("canceled"):  # for example, because the revision `since` was compacted
                         since = 0
                         break
             await asyncio.sleep(WATCH_RETRY_DELAY)

@@ -13,7 +13,7 @@ from trunkline.reasons.reason import Reason
 from trunkline.replication.etcd_client import COMPACTED, EtcdClient, EtcdRefusal
 
 MAX_AUTOMATIC_INTERVAL = 3 * 3600.0
-"""Seconds within which an etcd that compacts by itself does so again. The manual recommends one hour."""
+"""The longest expected time in seconds between two automatic compactions of etcd. The manual recommends one hour."""
 
 
 class Compaction:
@@ -43,8 +43,10 @@ class Compaction:
         return None if compacts_by_itself else self._refusal
 
     async def compact(self, revision: int, earlier: int) -> None:
-        """Removes the history before an etcd revision. If that is refused, the `earlier` revision shows whether etcd
-        compacts by itself. Raises Unreachable."""
+        """Removes the history before an etcd revision. Raises Unreachable.
+
+        If etcd refuses that, the `earlier` revision serves as a marker: when it is gone, etcd has compacted by itself.
+        """
         if not self.is_pending:
             self._marker_revision = earlier
         self._target_revision = revision

@@ -39,7 +39,7 @@ MAX_BATCH_SIZE = 100
 """Writes that one request reads."""
 
 MAX_READ_BYTES = 2_000_000
-"""Bytes that are read together, so that a slow connection transfers them within the time limit."""
+"""The most bytes that are read together, so that a slow connection transfers them within the time limit."""
 
 KEY_LIFETIME = 4 * 3600
 """Seconds for which a client can repeat a write. To save space, idempotency keys do not last as long as the history."""
@@ -112,7 +112,7 @@ class EtcdLog:
         return (await self.head()).revision
 
     async def require_write(self, revision: Revision, digest: str) -> None:
-        """Raises Conflict if the log ends before a revision, or with a different write of that revision."""
+        """Raises Conflict if the log ends before `revision`, or if it ends at `revision` with a different write."""
         head = await self.head()
         if head.revision < revision:
             raise Conflict(Reason("etcd_is_older", revision=revision, found=head.revision))
@@ -139,6 +139,7 @@ class EtcdLog:
             raise Conflict(Reason("etcd_is_older", revision=after, found=head.revision))
         if head.revision == after:
             return Writes(())
+        # The items begin with the last write of the copy, unless it was deleted. That write must be the same in both.
         if after and items and _revision_of(items[0]) == after:
             last_copied = items.pop(0)
             if last_copied.value != self._last_value:  # parsing a large write again would be slow
@@ -183,11 +184,11 @@ class EtcdLog:
     async def append(
         self, write: SentWrite, key: IdempotencyKey | None, head: Head, offer: Offer | None = None
     ) -> Appended:
-        """Adds the write that follows `head`, if `head` is still the last write and the idempotency key is unused. The
-        key of a write without changes is stored too.
+        """Adds the write that follows `head`, if `head` is still the last write and the idempotency key is unused.
+        Otherwise it leaves the `offer` to the other nodes.
 
-        Otherwise the `offer` is left to the other nodes. Raises Unreachable if the request failed and the write cannot
-        be found.
+        The idempotency key is stored even if the write has no changes. Raises Unreachable if the request failed and the
+        write cannot be found.
         """
         if not (write.changes or key):
             current = await self.head()
@@ -223,13 +224,13 @@ class EtcdLog:
         return await self._not_appended(result, checked_key)
 
     async def _not_appended(self, result: Result, key: IdempotencyKey | None) -> Appended:
-        """The outcome of a failed transaction, from its reads of the head, the next writes and the idempotency key."""
-        self.seen = _head_in(result.items(0))  # if it was not read, the next attempt reads it
+        """The outcome of a failed transaction. Its reads are: 0 the head, 1 the next writes, 2 the idempotency key."""
+        self.seen = _head_in(result.items(0))  # if the head was not read, the next attempt reads it
         if key is None:
             use = None
         elif result.ranges:
             use = _use_in(result.items(2), key)
-        else:  # an etcd without space does not say that the key was used, so the write would be attempted forever
+        else:  # a full etcd returns no reads; without this request, a write that was made would be attempted forever
             use = await self.use_of(key)
         return Appended(None, use, await self._parse_writes(result.items(1)))
 
@@ -250,7 +251,7 @@ class EtcdLog:
             raise Conflict("another node began to write to this prefix meanwhile")
 
     async def refusal(self) -> Reason | None:
-        """Why etcd takes no writes, though it answers; None if it takes them."""
+        """Why etcd accepts no writes although it responds; None if it accepts them."""
         alarms: Sequence[str] = ()
         with suppress(Unreachable):  # the loop that follows etcd reports this
             alarms = await self._etcd.alarms()
@@ -260,16 +261,17 @@ class EtcdLog:
             try:
                 await self._etcd.put(self._values.key("trial"), b"")
             except Unreachable as error:
-                is_full = isinstance(error, EtcdRefusal) and error.code == NO_SPACE  # a user may not see alarms
+                # This user may not be allowed to see alarms, so the error code counts too.
+                is_full = isinstance(error, EtcdRefusal) and error.code == NO_SPACE
                 return Reason("etcd_full", alarms=("NOSPACE",)) if is_full else reason_of(error)
             self._values.has_failed_commit = False
         return None
 
     async def _read_from(self, revision: Revision) -> tuple[Head, list[Item]]:
-        """Reads the head, and the writes from a revision on. It reads fewer at once if they are large, because each
+        """Reads the head, and the writes from a revision on. Large writes are read in smaller batches, because each
         request must end before its time limit."""
         batch_size = self._batch_size
-        self._batch_size = max(batch_size // 4, 2)  # remains if this request takes too long
+        self._batch_size = max(batch_size // 4, 2)  # if this request times out, the next one uses this smaller size
         writes = self._values.range(write_key(max(revision, 1)), "writes0", batch_size)
         (head_items, write_items), _ = await self._etcd.read(self._values.range("head"), writes)
         self.seen = _head_in(head_items)
@@ -279,7 +281,7 @@ class EtcdLog:
         return self.seen, list(write_items)
 
     async def _parse_writes(self, items: Iterable[Item]) -> list[SentWrite]:
-        """The writes in the first items: at most MAX_READ_BYTES, unless a single write has more."""
+        """Parses the first items, up to MAX_READ_BYTES in all. The first item is parsed whatever its size."""
         writes: list[SentWrite] = []
         size = 0
         for item in items:
@@ -292,7 +294,8 @@ class EtcdLog:
         return writes
 
     async def _is_checkpoint_smaller(self, after: Revision, next_writes: Sequence[SentWrite]) -> bool:
-        """Whether the last checkpoint has fewer bytes than all writes up to it, judging by the next writes."""
+        """Whether copying the last checkpoint takes fewer bytes than copying all writes up to it. Their size is
+        estimated from the next writes."""
         if self._batch_bytes < MAX_READ_BYTES // 2:
             return False  # a few small writes are copied soon
         checkpoint = await self.checkpoints.last()

@@ -1,9 +1,9 @@
 """Writes that nodes far from etcd's leader offer to the other nodes:
 
-    requests/T    a write with the idempotency key T. The node that makes it deletes this key, and adds tokens/T
+    requests/T    a request with the idempotency key T. The node that makes the write deletes it, and adds tokens/T
 
-While a distant node reads the last write and sends its own, a nearer node makes several writes. So the distant node
-leaves its write in etcd. The nearer node finds it with its own next write, and makes it.
+In the time that a distant node needs to read the last write and send its own, a nearer node makes several writes. So
+the distant node leaves its request in etcd. The nearer node finds the request with its next write, and executes it.
 """
 
 from __future__ import annotations
@@ -25,10 +25,10 @@ MAX_OFFER_BYTES = 100_000
 """Larger requests are stored in parts: together with a write they would exceed the limit of etcd."""
 
 MAX_EARLY_EDITS = 10
-"""Edits of a request that is offered with its first attempt."""
+"""The most edits with which a request is offered at its first attempt."""
 
 MAX_OFFERS_PER_WRITE = 10
-"""Requests that a node makes for others after a write of its own."""
+"""The most requests that a node executes for others after a write of its own."""
 
 OFFER_LIFETIME = 180
 """Seconds after which the request of a failed node is deleted."""
@@ -52,7 +52,7 @@ class EtcdOffers:
         self.range = values.range("requests/", "requests0", MAX_OFFERS_PER_WRITE)
 
     async def renew_lease(self) -> None:
-        """Gets the lease without which nothing is offered. Call it more often than OFFER_LIFETIME."""
+        """Gets a new lease. Offers need a lease, so call this more often than OFFER_LIFETIME."""
         self._lease = 0
         with suppress(TrunklineError):
             self._lease = await self._etcd.lease(OFFER_LIFETIME)
@@ -73,7 +73,8 @@ class EtcdOffers:
         return Offer(request.token, await self._values.stored(value, MAX_OFFER_BYTES))
 
     def placing(self, offer: Offer) -> Transaction | None:
-        """The transaction that stores an offer, unless its write was made: a copy of the request may arrive late."""
+        """The transaction that stores an offer; None without a lease. It stores nothing if the write was already made,
+        because a duplicate of the request may arrive late."""
         if not self._lease:
             return None
         etcd_key = self.etcd_key(offer.key)

@@ -40,7 +40,7 @@ JOIN_TIMEOUT = 2.0
 """Seconds that a starting node waits for the latest writes before it continues with its copy."""
 
 MAX_SEEN_OFFERS = 1000
-"""Offers that are remembered, because the same offer is found after several writes."""
+"""How many offers are remembered, so that an offer is handled once although several writes find it."""
 
 
 class EtcdSource:
@@ -99,7 +99,7 @@ class EtcdSource:
         return Write(use.revision, use.at, use.by, use.why, ())
 
     async def refusal(self) -> Reason | None:
-        """See Source.refusal. etcd may answer and take no writes, such as when it has no space."""
+        """See Source.refusal. etcd may respond but accept no writes, for example when it has no space."""
         if time.monotonic() >= self._next_refusal_check:
             self._next_refusal_check = time.monotonic() + REFUSAL_CHECK_INTERVAL
             with suppress(TrunklineError):  # the loop that follows etcd reports this
@@ -129,8 +129,8 @@ class EtcdSource:
             await checkpoints.save(await copy_of(self._store))
 
     async def next_offer(self) -> WriteRequest:
-        """Waits for a write that a slower node offers. The caller makes it with its idempotency key. Raises
-        StoreUnreadable when the store is closed."""
+        """Waits for a write that a slower node offers. The caller makes the write, with the offer's idempotency key.
+        Raises StoreUnreadable when the store is closed."""
         while True:
             item = await self._offers.get()
             if item is None:
@@ -146,8 +146,8 @@ class EtcdSource:
             return await self._append(request, recheck, cleanup)
 
     async def _append(self, request: WriteRequest, recheck: Recheck | None, cleanup: AsyncExitStack) -> Revision:
-        """Appends a write to the log. While other nodes are faster, it is checked again, repeated, and offered to them.
-        `cleanup` discards the offer."""
+        """Appends a write to the log. Whenever another node is faster, the write is offered to the other nodes, checked
+        again and repeated. `cleanup` discards the offer."""
         offer_key = request.token or IdempotencyKey.of(str(uuid4()), b"")
         can_be_offered = recheck is not None or request.expected is None
         key = request.token
@@ -205,8 +205,8 @@ class EtcdSource:
         newest = await self._current_head()
         if newest.revision == checked:
             return newest, checked
-        # Others wrote during the check, which may always take longer than their next write. With the outdated head,
-        # this attempt fails and leaves its offer to them.
+        # Other nodes wrote during the check. Checking again might never end, if they always write sooner. So return the
+        # outdated head: the attempt then fails, and leaves its offer to those nodes.
         return head, checked
 
     def _queue_offers(self, items: Iterable[Item]) -> None:
@@ -231,7 +231,7 @@ class EtcdSource:
         return self.shared.seen
 
     async def _require_copied_write(self) -> None:
-        """Raises StoreNotWritable if etcd lacks the last write of the copy. After a Conflict the caller would retry."""
+        """Raises StoreNotWritable if etcd lacks the last write of the copy. Conflict would make the caller retry."""
         try:
             await self.shared.require_write(self._local_copy.revision, self._local_copy.digest)
         except Conflict as loss:

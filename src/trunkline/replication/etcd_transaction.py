@@ -19,8 +19,8 @@ class Item:
 
 @dataclass(frozen=True, slots=True)
 class Range:
-    """At most `limit` keys from `first` up to but not including `end`; only the key `first` if there is no `end`. With
-    `names_only` they are read without their values."""
+    """At most `limit` keys from `first` up to but not including `end`. Without `end`, the range is only the key
+    `first`. With `names_only`, the keys are read without their values."""
 
     first: str
     end: str = ""
@@ -54,13 +54,16 @@ class Result:
 
 @dataclass(frozen=True, slots=True)
 class Transaction:
-    """Writes the keys in `put` and deletes the keys in `delete`, if each key in `unchanged` was last changed at its
-    etcd revision. On success it reads the ranges in `then`. On failure it reads the ranges in `otherwise`, and runs the
-    transaction `instead`.
+    """A conditional write. The condition is that each key in `unchanged` was last changed at the given etcd revision.
 
-    A request whose response is late is sent again, and the second request finds the changes of the first. So `proof` is
-    one of the keys, with a value that no other transaction writes: if etcd has that value, this transaction was
-    committed. Keys in `leases` are deleted when their lease expires.
+    If the condition holds, it writes the keys in `put`, deletes the keys in `delete`, and reads the ranges in `then`.
+    Otherwise it reads the ranges in `otherwise`, and runs the transaction `instead`.
+
+    A request whose response is late is sent again, and the second request then fails on the changes of the first.
+    `proof` reveals this case. It is a key in `put` whose value no other transaction writes: if etcd has that value,
+    this transaction was committed.
+
+    Keys in `leases` are deleted when their lease expires.
     """
 
     unchanged: Mapping[str, int]

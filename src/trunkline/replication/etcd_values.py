@@ -38,7 +38,8 @@ class EtcdValues:
         return f"{self._prefix}/{name}"
 
     def range(self, first: str, end: str = "", limit: int = 0) -> Range:
-        """The keys between two names. All names that begin with `x/` are between `x/` and `x0`."""
+        """The keys between two names. The names from `x/` to `x0` are all that begin with `x/`, because "0" follows "/"
+        in ASCII."""
         return Range(self.key(first), self.key(end) if end else "", limit)
 
     async def get(self, name: str) -> Item:
@@ -64,11 +65,11 @@ class EtcdValues:
             raise failure
 
     async def _read_back(self, transaction: Transaction) -> int | None:
-        """The etcd revision of a transaction without a response: 0 if another writer was faster, None if etcd refused
-        the transaction.
+        """Finds out what became of a transaction without a response. Returns the etcd revision of its commit, 0 if
+        another writer was faster, or None if etcd refused the transaction.
 
-        A member may still hold the request. So this first changes a key that the transaction expects to be unchanged:
-        if it is not committed by then, it never will be.
+        A member may still hold the request. So this first rewrites a key that the transaction expects to be unchanged:
+        if the transaction is not committed by then, it never will be.
         """
         is_overtaken = False
         for key, expected in transaction.unchanged.items():
@@ -84,13 +85,14 @@ class EtcdValues:
         return 0 if is_overtaken else None
 
     async def stored(self, value: bytes, max_bytes: int = PART_BYTES) -> bytes:
-        """What to put under a key: the value itself, or a reference to its parts, which this stores."""
+        """The bytes to put under a key: the value itself if it is small. A large value is stored in parts, and the
+        result refers to them."""
         if len(value) <= max_bytes:
             return value
         return PARTS_MARKER + encoded_json(await self.put_parts(value))
 
     async def whole(self, stored: bytes) -> bytes:
-        """The value for which the method `stored` returned these bytes."""
+        """The whole value, from the bytes that the method `stored` returned for it."""
         if stored.startswith(PARTS_MARKER):
             return await self.parts(**json.loads(stored.removeprefix(PARTS_MARKER)))
         return stored
@@ -111,7 +113,7 @@ class EtcdValues:
     async def all_parts(self) -> frozenset[str]:
         """The ids of all values that are stored in parts."""
         items = await self._etcd.items(replace(self.range("parts/", "parts0"), names_only=True))
-        return frozenset(item.key.split("/")[-2] for item in items)
+        return frozenset(item.key.split("/")[-2] for item in items)  # a key ends with parts/ID/NUMBER
 
     async def parts(self, id: str, count: int) -> bytes:
         """Reads a value that is stored in parts."""

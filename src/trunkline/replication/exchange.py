@@ -70,8 +70,8 @@ class Exchange:
                 self._node.report_listeners.remove(self._queue.put)
 
     async def _repeat(self, step: Callable[[bool], Awaitable[None]]) -> None:
-        """Repeats a step, whose argument is True at the start and after an error. Only the first of several errors is
-        logged."""
+        """Repeats a step forever. The step's argument is True at the start and after an error. Only the first of
+        several errors is logged."""
         restarted = True
         while True:
             try:
@@ -80,14 +80,17 @@ class Exchange:
                 self._failing_steps.discard(step.__name__)
             except TrunklineError as error:
                 if not self._failing_steps:
-                    log.info(f"nothing is exchanged with {self._other.name}: {self._explained(error)}")
+                    log.info(f"nothing is exchanged with {self._other.name}: {self._text_for_log(error)}")
                 restarted = True
                 self._failing_steps.add(step.__name__)
                 await asyncio.sleep(RETRY_DELAY)
 
-    def _explained(self, error: TrunklineError) -> str:
-        """The error for the log. Equal nodes know each other's tokens from the documents that they share. A replica
-        needs no remedy in this message, because its store reports one."""
+    def _text_for_log(self, error: TrunklineError) -> str:
+        """The text of an error for the log.
+
+        A rejected token gets a remedy only among equal nodes, which learn each other's tokens from the shared
+        documents. On a replica, the store reports the remedy.
+        """
         if not isinstance(error, Unauthorized):
             return str(error)
         is_equal = self._members.role is NodeRole.EQUAL

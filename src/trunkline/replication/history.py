@@ -33,7 +33,7 @@ MAX_RESPONSE_BYTES = 2_000_000
 """The size of the documents in one response with writes."""
 
 DIFF_COST_BYTES = 200_000
-"""What a diff counts towards MAX_RESPONSE_BYTES beyond its length, because computing its digest takes time."""
+"""Bytes that each diff adds to the size of a response, besides its length, because computing its digest takes time."""
 
 MAX_CHANGES = 2000
 """Changes in one response with earlier writes."""
@@ -54,8 +54,11 @@ async def copy_of(store: Store) -> Copy:
 
 
 async def used_tokens(store: Store, after: Revision, writes: Sequence[SentWrite]) -> tuple[UsedToken, ...]:
-    """The idempotency keys for a replica that gets the `writes` after a revision. The keys of that revision are
-    included, because writes without effect may have added more of them since the replica got it."""
+    """The idempotency keys for a replica that gets the `writes` after the revision `after`.
+
+    The keys of `after` itself are included: writes without effect may have added some since the replica got that
+    revision.
+    """
     if not isinstance(store, SqliteStore | ReplicatedStore):
         return ()
     if not writes:
@@ -79,8 +82,8 @@ async def is_known(store: Store, revision: Revision, digest: str) -> bool:
 
 
 async def earlier_writes(store: Store, before: Revision, *, diffs: bool = False) -> tuple[SentWrite, ...]:
-    """The last writes before a revision, newest first: at most MAX_WRITES, with at most MAX_CHANGES and
-    MAX_RESPONSE_BYTES in all, unless a single write has more."""
+    """The last writes before a revision, newest first. They stay within MAX_WRITES, MAX_CHANGES and MAX_RESPONSE_BYTES,
+    except that the first write is returned whatever its size."""
     summaries = await store.history(limit=MAX_WRITES, before=before, changes=1)
     change_counts = (len(write.changes) + write.left_out for write in summaries)
     writes: list[SentWrite] = []
@@ -95,7 +98,7 @@ async def earlier_writes(store: Store, before: Revision, *, diffs: bool = False)
 
 
 def _count_within(sizes: Iterable[int], limit: int) -> int:
-    """How many of the first sizes stay within a limit together; at least 1."""
+    """How many sizes, from the first on, add up to at most `limit`. The result is at least 1."""
     count = 0
     total = 0
     for size in sizes:
@@ -120,8 +123,8 @@ def older_source(source_revision: Revision, replica_revision: Revision) -> Confl
 
 
 async def next_writes(store: Store, after: Revision, *, diffs: bool = False) -> tuple[SentWrite, ...]:
-    """The writes after a revision: at most MAX_WRITES, and at most MAX_RESPONSE_BYTES unless a single write has more.
-    So a replica with a slow connection keeps what it has transferred."""
+    """The writes after a revision. They stay within MAX_WRITES and MAX_RESPONSE_BYTES, except that the first write is
+    returned whatever its size. Small responses let a replica with a slow connection keep what it has transferred."""
     count = min(await store.revision() - after, MAX_WRITES)
     watch = store.watch(after)
     writes: list[SentWrite] = []
@@ -144,7 +147,7 @@ async def _with_diffs(write: Write) -> SentWrite:
 
 def _without_large_before(change: StoredChange) -> StoredChange:
     """The change without the former version of a large object, which a replica has itself."""
-    is_large = diff_of(change) is not None or _size(change.before) >= LARGE_TEXT_LENGTH
+    is_large = diff_of(change) is not None or _text_length(change.before) >= LARGE_TEXT_LENGTH
     return replace(change, before={}) if is_large else change
 
 
@@ -155,17 +158,20 @@ def _size_of(write: SentWrite) -> int:
         if isinstance(change, DiffChange):
             size += DIFF_COST_BYTES + sum(len(step.before) + len(step.after) for step in change.diff)
         else:
-            size += _size(change.before) + _size(change.after)
+            size += _text_length(change.before) + _text_length(change.after)
     return size
 
 
-def _size(body: Body | None) -> int:
+def _text_length(body: Body | None) -> int:
     return len(body.text) if isinstance(body, JsonObject) else 0
 
 
 async def apply_request_diffs(node: Node, sent: DiffRequest) -> WriteRequest:
-    """The request of a replica with whole objects. Raises Conflict if another write has changed one of the objects.
-    Otherwise it raises DiffMismatch if the replica has to send whole objects."""
+    """The request of a replica, with whole objects in place of its diffs.
+
+    If a diff does not fit, raises Conflict if another write has changed one of the objects, and otherwise DiffMismatch:
+    the replica then has to send whole objects.
+    """
     store = node.store
     if not isinstance(store, ReplicatedStore):
         raise DiffMismatch("this store does not keep the texts of objects")

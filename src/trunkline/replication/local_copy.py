@@ -1,4 +1,4 @@
-"""The local store as a copy of a source: which write it has last, and how the next writes get into it."""
+"""Keeps the local store as a copy of a source: tracks its last write, and adds the next writes."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from trunkline.store.sqlite import KnownWrites, SqliteStore
 from trunkline.store.watch import Notifier
 
 COPY_TIMEOUT = 10.0
-"""Seconds that a write waits until it is in the copy. The source has already stored it then."""
+"""Seconds that a write waits to appear in the copy, after the source has stored it."""
 
 OWN_DISK = "own_disk_not_writable"
 """The code of the reason why the copy cannot be saved."""
@@ -45,7 +45,7 @@ class LocalCopy:
         self._copying = asyncio.Lock()
         self._unsaved: deque[tuple[KnownWrites, Sequence[UsedToken]]] = deque()
         """The writes that were copied while the disk is full, with their idempotency keys. The node uses them from
-        memory, or it would keep answering with servers that are taken out meanwhile."""
+        memory. Otherwise it would keep answering with servers that operators have removed meanwhile."""
         self._last_keys: Sequence[UsedToken] = ()
 
     @property
@@ -156,7 +156,7 @@ class LocalCopy:
     async def _save(self) -> None:
         while self._unsaved:
             (write,), used_keys = self._unsaved[0]
-            if write.revision > await self._local.catch_up():  # else a task that was cancelled has saved it
+            if write.revision > await self._local.catch_up():  # a cancelled task may have saved it already
                 await self._local.copy_write(write, used_keys)
             self._unsaved.popleft()
         self.disk_failure = None
@@ -172,7 +172,7 @@ class LocalCopy:
         self.lacks_history.set()
 
     async def extend_history(self, source: Source) -> None:
-        """Copies some writes from before the first one in the local history, or clears `lacks_history`."""
+        """Copies some of the writes that precede the local history. Clears `lacks_history` if there are none."""
         try:
             await self._prepend_writes(source, diffs=True)
         except DiffMismatch:

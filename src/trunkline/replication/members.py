@@ -26,7 +26,8 @@ SILENT_AFTER = 15.0
 """Seconds without a message after which a node counts as unreachable."""
 
 PAUSED_AFTER = 5.0
-"""Seconds without a check of the other nodes after which this process itself was paused, and received nothing."""
+"""A gap of this many seconds between checks of the other nodes means that this process was paused, and received
+nothing."""
 
 POLL_INTERVAL = 0.05
 """Seconds between checks whether all nodes answer from a revision."""
@@ -76,17 +77,19 @@ class Members:
         self._clock_offsets: dict[str, float] = {}
         """Seconds by which the clock of each node is ahead of the clock of this node."""
         self._ignores_raised_serials: dict[str, bool] = {}
-        """Taken from the status that each node sent itself: an old node relays a status without the newer fields."""
+        """Whether each node ignores raised serials. Only a node's own messages count, because an old node relays a
+        status without the newer fields."""
         self._queues: dict[str, ReportQueue] = {}
         self._primaries = RunningProcesses()
-        """The nodes that claim to be the primary. Their names take the place of processes."""
+        """The nodes that claim to be the primary. They are noted like processes that all have the same name."""
         self._started = time.monotonic()
         self._last_check = self._started
         self._listening_since = self._started
 
     def note(self, sender: Member, others: Iterable[Member] = ()) -> None:
         """Stores the status of the sender, and each status that it relays if that is newer than the known status."""
-        self._ignores_raised_serials[sender.name] = not sender.asks_to_take_over  # both came with the same release
+        # Raised serials and `asks_to_take_over` came with the same release.
+        self._ignores_raised_serials[sender.name] = not sender.asks_to_take_over
         for member, contact in self.note_running(sender, others):
             is_newer = contact >= self._last_contact.get(member.name, contact)
             if is_newer and member.name != self.node.place:
@@ -212,12 +215,14 @@ class Members:
         return self.processes.used_twice(now)
 
     def primaries(self) -> tuple[str, ...]:
-        """The nodes that make writes without regard to each other, as far as this node gets their messages; none if
-        there is only one primary. After a promotion, all nodes know the primary."""
+        """The nodes that act as the primary at the same time, as far as this node gets their messages.
+
+        The result is empty if there is only one primary, and after a promotion, which names the primary for all nodes.
+        """
         return () if self.primary else self._primaries.concurrent(NodeRole.PRIMARY, time.monotonic())
 
     def with_other_serials(self) -> tuple[str, ...]:
-        """The reachable nodes whose release answers with other serials of zones than this node."""
+        """The reachable nodes that answer with other SOA serials than this node, because they run an older release."""
         names = sorted(name for name in self._reachable_names() if self._ignores_raised_serials.get(name))
         return tuple(names) if names and has_raised_serials(self.node.config) else ()
 
@@ -227,8 +232,8 @@ class Members:
         return {name: offset for name, offset in offsets.items() if abs(offset) > MAX_CLOCK_DIFFERENCE}
 
     def earliest_clock(self) -> float | None:
-        """The time by the clock that is furthest behind, of this node and all reachable nodes. None if there are other
-        nodes, but none of them has sent its status yet."""
+        """The present time on the clock that is furthest behind, among this node and all reachable nodes. None if there
+        are other nodes, but none of them has sent its status yet."""
         offsets = self._reachable_clock_offsets()
         if not offsets and len(self.node.config.nodes) > 1:
             return None
@@ -278,7 +283,7 @@ class Members:
         self._digested_snapshot = snapshot
 
     def note_sent(self, revision: int) -> None:
-        """Notes that another node has got a status of this node with that revision."""
+        """Notes that another node has received this node's status with that revision."""
         self._sent_revision = max(self._sent_revision, revision)
         self._status_sent.notify()
 
@@ -309,7 +314,7 @@ class Members:
     # Reports
 
     def queue_for(self, name: str) -> ReportQueue:
-        """The reports for a node, which fetches them all the time. They are from all locations except its own."""
+        """The queue of reports that a node fetches continuously. It has the reports of all other locations."""
         self._last_fetch[name] = time.monotonic()
         if name not in self._queues:
             queue = ReportQueue(excluded=(name,))

@@ -69,7 +69,8 @@ async def announce_schema(members: Members) -> None:
 
 
 async def withdraw_schemas(members: Members) -> None:
-    """Deletes the stored schemas of downgraded nodes, which would count again whenever their status is unknown."""
+    """Deletes the stored schemas of downgraded nodes. Otherwise such a schema would count again whenever the status of
+    its node is unknown."""
     node = members.node
     if edits := members.schemas.withdrawals():
         async with node.writing:
@@ -96,8 +97,8 @@ async def remove(members: Members, name: str, principal: Principal) -> Revision:
 
 
 async def _wait_until_stopped(members: Members, name: str) -> None:
-    """Returns at once if nothing listens at the node's URL, and otherwise when it has been silent for long enough.
-    Raises Conflict if it sends a message meanwhile."""
+    """Returns at once if nothing listens at the node's URL, and otherwise when the node has been silent for long
+    enough. Raises Conflict if the node sends a message meanwhile."""
     began = time.monotonic()
     own_name = members.node.place
     listed = members.node.config.nodes

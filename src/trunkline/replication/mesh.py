@@ -59,7 +59,8 @@ class Mesh:
             group.create_task(Exchanges(self._node, self._members, self._url, connect).run())
 
     async def _allow_diffs(self) -> None:
-        """Lets the source write diffs while all nodes read them. Each time the store is opened, it has a new source."""
+        """Lets the source write diffs while all nodes can read them. This repeats, because the store gets a new source
+        each time it is opened."""
         while True:
             if source := _etcd_of(self._node):
                 source.do_all_read_diffs = partial(self._members.schemas.all_support, DIFFS)
@@ -81,7 +82,7 @@ class Mesh:
             await asyncio.sleep(RETRY_DELAY)
 
     async def _write_entry(self, entry: ClusterNode | None) -> None:
-        """Lists this node with its URL in the shared documents, unless the present `entry` does."""
+        """Lists this node with its URL in the shared documents, unless its present `entry` already has that URL."""
         if entry is None:
             await self._restore_token()
         if entry is None or entry.url != self._url:
@@ -89,7 +90,8 @@ class Mesh:
             await join(self._members, [ClusterNode(name=self._node.place, url=self._url, joined=joined)])
 
     async def _has_namesake(self, url: str) -> bool:
-        """Whether the node at a URL has the name of this node. True if that node may run, but cannot be asked."""
+        """Whether the node at a URL has the name of this node. Also True if that node may be running, but cannot be
+        queried."""
         if not can_connect(self._url, url):
             return True
         try:

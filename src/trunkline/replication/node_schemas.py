@@ -40,7 +40,8 @@ class NodeSchemas:
         """For each node, the revision in the last status without a digest that the node sent itself."""
 
     def note(self, member: Member, sender: Member) -> None:
-        """Notes the status of a node. A sender that announces nothing drops the digests of the nodes it relays."""
+        """Notes the status of a node. A sender of an older release drops the digest from each status that it relays, so
+        a relayed digest counts only if the sender announces a schema itself."""
         self._versions[member.name] = member.version
         if member is sender or sender.schema_digest:
             self._digests[member.name] = member.schema_digest
@@ -62,8 +63,8 @@ class NodeSchemas:
     def withdrawals(self) -> Sequence[Edit]:
         """The edits that delete the stored schemas of nodes that went back to a release that announces nothing.
 
-        Such a node has sent a status without a digest although it had the revision of its announcement. An earlier
-        status may be from before its upgrade.
+        Such a node has sent a status without a digest, although it already had the revision of its announcement. A
+        status with an earlier revision does not count, because it may be from before the node's upgrade.
         """
         revisions = self._node.config.revisions
         edits = []
@@ -94,7 +95,7 @@ class NodeSchemas:
         return problems
 
     def _differing_schemas(self) -> Mapping[str, Schema]:
-        """The schemas that differ from that of this node, by the name of their node."""
+        """The schemas that differ from this node's schema, by the name of their node."""
         config = self._node.config
         schemas = {}
         for name in sorted(config.nodes.keys() - {self._node.place}):
@@ -109,12 +110,13 @@ class NodeSchemas:
         return schemas
 
     def _unannounced_schema(self, name: str) -> Schema:
-        """A node whose version is not known may run the oldest release."""
+        """The schema of a node that announces none. If its version is unknown, the oldest release is assumed."""
         is_oldest = self._versions.get(name, OLDEST_VERSION) == OLDEST_VERSION
         return released_schema(OLDEST_VERSION if is_oldest else LAST_UNANNOUNCED_VERSION)
 
     def _newly_unreadable(self, document: Document, gap: SchemaGap) -> Iterator[Unreadable]:
-        """Leaves out what the stored version has too: refusing that again would help no node."""
+        """The unreadable parts of an object, except those that its stored version has too: refusing them now would
+        help no node."""
         if not gap.concerns(document.kind):
             return
         stored = self._node.config.documents.get((document.kind, document.key))
@@ -123,7 +125,7 @@ class NodeSchemas:
                 yield part
 
     def _reason(self, kind: str, part: Unreadable, names: Sequence[str]) -> Reason:
-        nodes = tuple(map(self._described, names))
+        nodes = tuple(map(self._describe_node, names))
         if part.value is not None:
             cause = Reason("value_too_new", nodes=nodes, value=part.value or None)
         elif part.field:
@@ -132,14 +134,15 @@ class NodeSchemas:
             cause = Reason("kind_too_new", nodes=nodes, section=SECTION_OF[kind])
         return Reason("needs_upgrade", cause=cause, name=names[0])
 
-    def _described(self, name: str) -> Reason:
+    def _describe_node(self, name: str) -> Reason:
         if name in self._versions:
             return Reason("node_with_version", name=name, version=self._versions[name])
         return Reason("node_without_contact", name=name)
 
 
 def _unreadable_parts(document: Document, gap: SchemaGap) -> list[Unreadable]:
-    """An older node skips objects of unknown kinds. That is a problem only for the kinds that operators write."""
+    """The parts of an object that an older node cannot read. That node skips objects of unknown kinds, which is a
+    problem only for the kinds that operators write."""
     parts = gap.unreadable_parts(document.kind, body_of(document))
     is_internal = document.kind not in SECTION_OF
     return [part for part in parts if not (is_internal and part == Unreadable(""))]

@@ -25,9 +25,11 @@ TAKEOVER_TIMEOUT = 30.0
 
 
 async def promote(node: Node, members: Members, name: str, *, force: bool) -> Promoted:
-    """Makes the node `name` the primary. If the present primary cannot be reached, only that node itself can do so, and
-    takes the writes that other nodes have. With `force` it does so even if the present primary refuses, or if some
-    writes cannot be taken."""
+    """Makes the node `name` the primary.
+
+    If the present primary cannot be reached, this must run on the node `name` itself, which then copies the writes that
+    other nodes have. With `force` it continues even if the present primary refuses, or if some writes cannot be copied.
+    """
     roles = roles_of(node)
     if not roles.is_primary and name != node.place:
         if roles.store.refusal:  # the URL of the primary is not known
@@ -78,7 +80,8 @@ async def _hand_over(node: Node, members: Members, roles: NodeRoles, name: str) 
 
 
 async def _has_handed_over(roles: NodeRoles, name: str, *, force: bool) -> bool:
-    """Asks the primary to hand over to this node. Returns False if the primary is gone, or refuses despite `force`."""
+    """Asks the primary to hand over to this node. Returns False if the primary is gone, or if it refuses and `force`
+    is set."""
     if not roles.position.url:
         return False
     primary = roles.primary
@@ -87,7 +90,7 @@ async def _has_handed_over(roles: NodeRoles, name: str, *, force: bool) -> bool:
     except Unreachable:
         return False
     except TrunklineError:
-        pass  # the next request reports it
+        pass  # the request below reports the error
     try:
         await primary.promote(name)
     except TrunklineError as error:
@@ -146,8 +149,8 @@ async def _replace(node: Node, members: Members, roles: NodeRoles, *, force: boo
 def _refuse_if_behind(members: Members, roles: NodeRoles, others: OtherNodes, former: Collection[str]) -> None:
     """Raises Conflict if a node that cannot be reached may have writes that this node lacks.
 
-    A replica may have got the last writes of the `former` primary, as its last status may show. A primary with an old
-    backup knows from its start how far the other nodes are.
+    A replica may have received the last writes of the `former` primary; its last status may show that. If this node is
+    a primary that was restored from an old backup, it has known the other nodes' revisions since its start.
     """
     if roles.newer:
         if roles.newer > others.newest:
@@ -174,9 +177,9 @@ def _next_promotion(last: Promotion | None, name: str, url: str) -> Promotion:
 class OtherNodes:
     """The other nodes, from which a node that replaces the primary takes the writes that it lacks.
 
-    `silent` are the names of the nodes that cannot be reached. If a node cannot give its writes for another reason, the
-    methods raise Conflict; with `force` they leave it out. `newest` is the last revision of this node and all that were
-    asked.
+    `silent` has the names of the nodes that cannot be reached. If a node cannot send its writes for another reason, the
+    methods raise Conflict, or with `force` leave the node out. `newest` is the highest revision of this node and all
+    queried nodes.
     """
 
     def __init__(self, roles: NodeRoles, nodes: Mapping[str, RemoteNode], *, force: bool = False) -> None:
@@ -187,8 +190,11 @@ class OtherNodes:
         self.newest: Revision = 0
 
     async def newest_promotion(self) -> Promotion | None:
-        """The last promotion that any node knows. Also checks that each node has the same history as this node, as far
-        as both go: later it would be too late to refuse."""
+        """The last promotion that any node knows.
+
+        This also checks that each node's history matches this node's, up to the last revision that both have. Later it
+        would be too late to refuse the promotion.
+        """
         self.newest = await self._roles.store.revision()
         newest = self._roles.promotion
         for promotion in await self._ask(lambda other: other.exchange_promotion(self._roles.promotion)):

@@ -45,7 +45,7 @@ LONG_POLL_SECONDS = 2.0
 broken connection is only detected after this time."""
 
 SINCE_HEADER = "X-In-Use-Since"
-"""The header with the time since when the line table is in use."""
+"""The header with the time at which the line table was selected."""
 
 TAKE_OVER_HEADER = "X-Takes-Over"
 """The header by which the new primary asks the former primary whether it may take over."""
@@ -78,11 +78,14 @@ REPORTS = TypeAdapter(tuple[Reports, ...])
 
 
 class RemoteNode:
-    """The node at a URL; a Source, if it is the primary. `token` must have the role replica or admin. `process`
-    identifies this process, so that the other node notices requests to itself."""
+    """The node at a URL. If that node is the primary, this object serves as a Source.
+
+    `token` must have the role replica or admin. `process` identifies this process, so that a node notices if it sends a
+    request to itself.
+    """
 
     def __init__(self, url: str, token: str | None, process: str = "") -> None:
-        from trunkline.client.http import HttpConnection  # most nodes have no other one to call
+        from trunkline.client.http import HttpConnection  # imported late, because most nodes run alone
 
         self.url = url
         self.name = f"the node at {shown_url(url)}"

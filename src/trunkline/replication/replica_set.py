@@ -104,7 +104,8 @@ class ReplicaSet:
         await Exchanges(self._node, self._members, self._members.url, self._connect, self._not_exchanged_with).run()
 
     def _not_exchanged_with(self) -> frozenset[str]:
-        """The nodes to leave out: on a replica the primary, which `_exchange` connects to, and on a primary all."""
+        """The nodes that `Exchanges` leaves out. A primary leaves out all nodes. A replica leaves out the primary,
+        which `_exchange` connects to."""
         if self._members.role is not NodeRole.REPLICA:
             return frozenset(self._node.config.nodes)
         return frozenset(member.name for member in self._members.others() if member.role is NodeRole.PRIMARY)

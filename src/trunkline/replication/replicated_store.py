@@ -99,7 +99,8 @@ class ReplicatedStore:
         self._is_source_unreachable = False
         self._last_error: Reason | None = None
         self._last_error_until = 0.0
-        """Until this time the last error of the source is raised without a new request, as a write needs several."""
+        """Until this monotonic time, the source's last error is raised again without a new request. Otherwise each of
+        the several requests of a write would wait for the error."""
 
     async def write(
         self,
@@ -269,7 +270,7 @@ class ReplicatedStore:
 
     @asynccontextmanager
     async def not_following(self) -> AsyncIterator[None]:
-        """Copies nothing inside the context, in which `follow` and `LocalCopy.take_writes` can be called."""
+        """Pauses the copying inside the context, so that `follow` and `LocalCopy.take_writes` can be called."""
         await self._stop()
         try:
             await self.local_copy.read_position()
@@ -318,7 +319,7 @@ class ReplicatedStore:
 
     async def _follow_once(self, source: Source) -> None:
         if self._is_source_unreachable:
-            await source.revision()  # ends the failure at once; waiting for the next write may take long
+            await source.revision()  # this request ends the failure at once; waiting for the next write may take long
             self._set_follow_failure(None)
             self._is_source_unreachable = False
         if self.roles:
@@ -336,8 +337,8 @@ class ReplicatedStore:
         self._follow_failure = failure
 
     async def _complete_history(self) -> None:
-        """Copies the history from before the first copy, so that rollbacks reach as far back if this node becomes the
-        primary. After a planned switch, this node gets the rest from the former primary."""
+        """Copies the history from before the first copy, so that rollbacks reach just as far back if this node becomes
+        the primary. After a planned switch, this node gets the rest of the history from the former primary."""
         source = self.source
         while source:
             await self.local_copy.lacks_history.wait()

@@ -19,7 +19,7 @@ from trunkline.results.checks import TaskState
 class ReportQueue:
     """The newest unsent report of each location and task. `due` is set while there are any.
 
-    It takes the reports of the locations in `only`. If that is None, it takes all except the `excluded` locations.
+    It accepts the reports of the locations in `only`. Without `only`, it accepts all locations except the `excluded`.
     """
 
     def __init__(self, *, only: Container[str] | None = None, excluded: Container[str] = ()) -> None:
@@ -49,7 +49,7 @@ class ReportQueue:
         for (location, task), report in self._reports.items():
             address = config.addresses.get(task.address)
             expires = _expiry_at_others(report, config)
-            counts = expires > now or _may_stand(report, config, now)
+            counts = expires > now or _may_still_decide(report, config, now)
             if address and counts and len(by_location[location]) < MAX_REPORTS:
                 sent = replace(report, expires=expires)
                 by_location[location].append(CheckReport.of(sent, address.endpoint, now, with_reason=True))
@@ -63,9 +63,9 @@ def current_reports(node: Node) -> list[Report]:
     return [report for reports in node.health.reports.values() for report in reports.values()]
 
 
-def _may_stand(report: Report, config: Config, now: float) -> bool:
-    """Whether an expired report may still decide for its line, by the settings or for the policy `fastest`. A node that
-    has just joined needs such a report too."""
+def _may_still_decide(report: Report, config: Config, now: float) -> bool:
+    """Whether an expired report may still decide for its line, because of `by_line` or the policy `fastest`. A node
+    that has just joined needs such a report too."""
     do_lines_decide = config.settings.by_line or bool(config.rankings)
     return do_lines_decide and now - report.checked < config.settings.stale_seconds
 

@@ -21,7 +21,7 @@ from trunkline.store.contract import Contents, Revision
 from trunkline.store.document_codec import edit_of
 
 CONFIRMATION_DELAY = 5.0
-"""Seconds that writes wait after the start of a primary, until it is known whether another node was promoted."""
+"""Seconds that writes wait after the start of a primary, so that it can learn whether another node was promoted."""
 
 HANDOVER_TIMEOUT = 10.0
 """Seconds that a planned switch waits for the new primary."""
@@ -32,14 +32,14 @@ POLL_INTERVAL = 0.02
 
 @dataclass(frozen=True, slots=True)
 class Position:
-    """The role of a node. `url` is that of the primary; empty if this node is the primary or the URL is not known."""
+    """The role of a node, and the primary's URL. `url` is empty if this node is the primary or the URL is not known."""
 
     role: NodeRole
     url: str = ""
 
 
 def position_of(node: str, follow: str, promotion: Promotion | None) -> Position:
-    """The role according to the last promotion. Before the first one, `follow` decides: the URL in `serve --follow`."""
+    """The role according to the last promotion. Before any promotion, `follow` decides: the URL in `serve --follow`."""
     if promotion is None:
         return Position(NodeRole.REPLICA, follow) if follow else Position(NodeRole.PRIMARY)
     if promotion.node == node:
@@ -80,7 +80,7 @@ class NodeRoles:
         self._ahead: dict[str, Revision] = {}
         """The revisions of the nodes with newer documents. A node's entry stays while it cannot be reached."""
         self._successor: Promotion | None = None
-        """A new primary that may still have to get the last writes, before it can be followed."""
+        """A new primary that cannot be followed yet, because it may still lack the last writes."""
         self._released: Promotion | None = None
         """The new primary that asked whether it may take over."""
         self._confirming: asyncio.Task[None] | None = None
@@ -101,8 +101,8 @@ class NodeRoles:
         await self.store.start()
 
     async def _confirm(self, urls: Mapping[str, str]) -> None:
-        """Lets writes begin after some time if other nodes are silent. First asks them for newer documents, because a
-        store from a backup would otherwise make writes of its own at once."""
+        """Lets writes begin after CONFIRMATION_DELAY, even if other nodes are silent. Before that, it asks them for
+        newer documents: a store from a backup would otherwise make writes of its own at once."""
         try:
             await self.compare({name: self.node_at(url) for name, url in urls.items() if url and name != self.node})
             await asyncio.sleep(CONFIRMATION_DELAY)
@@ -111,7 +111,7 @@ class NodeRoles:
         self.store.writable.set()
 
     def confirm(self) -> None:
-        """Lets writes begin, because all other nodes were asked, as far as they can be reached."""
+        """Lets writes begin, because all reachable nodes have been queried."""
         if self._confirming and not self._confirming.done():
             self._confirming.cancel()
             self.store.writable.set()
@@ -153,9 +153,12 @@ class NodeRoles:
             return await self._write_promotion(promotion)
 
     async def hand_over(self, promotion: Promotion, fallback: Promotion | None) -> Revision:
-        """Makes another node the primary. The promotion is the last write of this node; later writes wait until the
-        other node has taken over. If it does not do so in time, this node writes `fallback` to remain the primary, and
-        raises Conflict. Without `fallback`, the other node may take over at any time."""
+        """Makes another node the primary.
+
+        The promotion is the last write of this node; later writes wait until the other node has taken over. If that
+        does not happen in time, this node writes `fallback` to remain the primary, and raises Conflict. Without
+        `fallback`, the other node may take over at any time.
+        """
         async with self._changing():
             revision = await self._write_promotion(promotion)
             if await self._wait_for_successor(promotion):
@@ -182,7 +185,7 @@ class NodeRoles:
             return  # a promotion of this node counts when it has copied all writes up to it
         log.warning(f"{promotion.node} was made the primary")
         if not position_of(self.node, self._follow, promotion).url:
-            await self.promote(promotion)  # a restart must not forget it
+            await self.promote(promotion)  # writes the promotion, so that a restart does not forget it
             return
         async with self.store.not_following():
             self._set_role(promotion)  # the promotion itself arrives with the primary's writes
@@ -217,8 +220,8 @@ class NodeRoles:
         return revision
 
     async def _serial_skip(self, promotion: Promotion) -> SerialSkip:
-        """The SerialSkip to write together with a promotion. A former primary that did not hand over may have given its
-        next revisions to other records."""
+        """The SerialSkip to write together with a promotion. Serials are raised unless the former primary handed over,
+        because it may have used the next revisions, and so the next serials, for other records."""
         stored = (await self.store.read(SerialSkip.kind)).documents
         skip = SerialSkip.model_validate(stored[0].body) if stored else NO_SKIP
         is_handed_over = promotion.node != self.node
@@ -230,7 +233,7 @@ class NodeRoles:
         """Waits until the new primary has copied all writes, for at most HANDOVER_TIMEOUT. Returns whether it has."""
         deadline = time.monotonic() + HANDOVER_TIMEOUT
         while self.position.url and time.monotonic() < deadline:
-            with suppress(TrunklineError):  # copying writes starts after this, and reports the error
+            with suppress(TrunklineError):  # the copying of writes, which starts next, reports the error
                 if await self.primary.exchange_promotion(promotion) == promotion:
                     return True
             await asyncio.sleep(POLL_INTERVAL)
@@ -268,8 +271,8 @@ class NodeRoles:
             self._successor = promotion
 
     async def _confirmed_by_former(self, promotion: Promotion) -> Promotion:
-        """Asks the former primary for the promotion that counts: it stays the primary if this node does not ask in
-        time. Writes wait for the response, because the former primary would send them back."""
+        """Asks the former primary which promotion counts: that node stays the primary if this node does not ask in
+        time. Writes wait for the response, because the former primary would send them back to this node."""
         self.store.writable.clear()
         try:
             confirmed = await self.primary.take_over(promotion)
@@ -299,8 +302,8 @@ class NodeRoles:
                 self._ahead[name] = await self._revision_ahead(other)
 
     async def _revision_ahead(self, other: RemoteNode) -> Revision:
-        """The revision of another node; 0 if it has no newer writes that count. After a promotion, it may still have
-        writes that it is about to give up."""
+        """The revision of another node if it has newer writes that count; otherwise 0. A node that has missed the last
+        promotion may still have writes that it is about to give up, and these do not count."""
         revision = await other.revision()
         if revision <= await self.store.revision():
             return 0

@@ -136,8 +136,8 @@ def choose_revision(
 ) -> WaitingRevision | Reason:
     """Returns the newest of the waiting revisions that this node may publish, or the reason why it may publish none.
 
-    All `first` nodes must answer correctly from it, except nodes that were unreachable when it was written. If a node
-    that is not first has already published it, this node does so too, so that all nodes give the same answers.
+    All `first` nodes must answer correctly from the revision, except nodes that were unreachable when it was written.
+    If a node outside `first` has already published it, this node does so too, so that all nodes give the same answers.
     """
     reachable = {member.name: member for member in others if member.reachable}
     followers = [member for name, member in reachable.items() if name not in first]
@@ -146,7 +146,7 @@ def choose_revision(
         is_checked = all(member and revision.includes(member.checked) for member in awaited)
         if is_checked or any(revision.includes(member.published) for member in followers):
             return revision
-    return _why_not(waiting[-1], first, reachable)
+    return _why_revision_waits(waiting[-1], first, reachable)
 
 
 def why_table_waits(
@@ -162,7 +162,8 @@ def why_table_waits(
     return Reason("table_waits", causes=causes) if causes else None
 
 
-def _why_not(newest: WaitingRevision, first: Collection[str], reachable: Mapping[str, Member]) -> Reason:
+def _why_revision_waits(newest: WaitingRevision, first: Collection[str], reachable: Mapping[str, Member]) -> Reason:
+    """Why even the newest waiting revision may not be published."""
     checked = {name for name, member in reachable.items() if newest.includes(member.checked)}
     causes = _causes(first, newest.skipped | checked, reachable)
     return Reason("revision_waits", revision=newest.first, causes=causes)

@@ -16,13 +16,15 @@ PROCESS_HEADER = "X-Trunkline-Process"
 """The header that identifies the process of the node that sends a request."""
 
 OWN_URL = "own_url"
-"""The code of the reason why a node refuses a request of its own."""
+"""The code of the reason why a node refuses a request that it has sent to itself."""
 
 MIN_OVERLAP = 12.0
-"""Seconds for which two processes must both have sent messages. A hot upgrade and a restart take less."""
+"""Seconds for which two processes must both have sent messages to count as concurrent. The overlap during a hot upgrade
+or a restart is shorter."""
 
 FORGET_AFTER = 60.0
-"""Seconds without a message after which a process has ended. Other nodes may relay only one process at a time."""
+"""Seconds without a message after which a process counts as ended. This is long, because other nodes may relay only one
+process of a name at a time."""
 
 CONNECT_TIMEOUT = 2.0
 """Seconds that a machine has to accept or refuse a connection."""
@@ -53,7 +55,7 @@ class RunningProcesses:
             periods[process] = _Period(min(first, at), max(last, at))
 
     def is_newest(self, name: str, process: str) -> bool:
-        """Whether no other process with that name was seen for the first time later."""
+        """Whether this process appeared last of all processes with that name."""
         periods = self._periods.get(name, {})
         return not process or all(period.first <= periods[process].first for period in periods.values())
 
@@ -62,7 +64,7 @@ class RunningProcesses:
         return tuple(sorted(name for name in self._periods if self.concurrent(name, now)))
 
     def concurrent(self, name: str, now: float) -> tuple[str, ...]:
-        """The processes that have a name at the same time as another process."""
+        """The processes that have run under this name at the same time. Also forgets the processes that have ended."""
         known = self._periods.get(name, {})
         running = {process: period for process, period in known.items() if now - period.last < FORGET_AFTER}
         self._periods[name] = running
@@ -82,7 +84,8 @@ def can_connect(from_url: str, to_url: str) -> bool:
 
 
 async def refuses_connections(url: str) -> bool:
-    """Whether the machine answers that nothing listens at this URL. Without an answer, the node may still run."""
+    """Whether the machine at this URL refuses connections, so that nothing listens. False after a timeout, because the
+    node may still be running."""
     parts = urlsplit(url)
     default_port = 443 if parts.scheme == "https" else 80
     try:

@@ -35,7 +35,7 @@ DIFFS = "diffs"
 """The feature of nodes that accept a change of a large object as a diff."""
 
 FEATURES = (DIFFS,)
-"""What this release understands in messages between nodes, and not all earlier ones do."""
+"""What this release understands in messages between nodes, but some earlier releases do not."""
 
 OLDEST_VERSION = "0.1.0"
 """The first release with several nodes."""
@@ -207,7 +207,7 @@ def _unknown_part(location: Sequence[str], path: str) -> Unreadable:
 
 
 def _quoted(value: Any, alternatives: Sequence[Constraints]) -> str:
-    """A number or one of a few choices as JSON. Other values may contain secrets, and give an empty text."""
+    """The value as JSON if it is a number or one of fixed choices. Otherwise an empty text, as it may be a secret."""
     choices = [constraints for constraints in alternatives if constraints.keys() & {"enum", "const"}]
     if isinstance(value, int | float) or _is_allowed(value, choices):
         return json.dumps(value, ensure_ascii=False)
@@ -219,7 +219,7 @@ def _is_allowed(value: Any, alternatives: Sequence[Constraints]) -> bool:
 
 
 def _meets(value: Any, constraints: Constraints) -> bool:
-    """Keywords of a newer release, and those that do not apply to the type of the value, are ignored."""
+    """Whether a value meets all constraints. Unknown keywords, and keywords for other types of values, are ignored."""
     for keyword, check in _CHECKS.items():
         try:
             if keyword in constraints and not check(value, constraints[keyword]):

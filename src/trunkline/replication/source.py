@@ -1,4 +1,4 @@
-"""The source that a node follows while it does not make the writes alone, and the JSON messages between the two. The
+"""The source that a node copies its documents from and sends its writes to, and the JSON messages between the two. The
 source is the primary, or etcd."""
 
 from __future__ import annotations
@@ -115,7 +115,7 @@ class Source(Protocol):
         ...
 
     async def whole_writes(self, after: Revision, digest: str) -> Writes:
-        """The next writes after a revision without diffs, for a copy that a diff does not fit."""
+        """The next writes after a revision, with whole objects. They are needed if a diff does not fit the copy."""
         ...
 
     async def earlier_writes(self, before: Revision, *, diffs: bool) -> tuple[SentWrite, ...]:
@@ -135,7 +135,7 @@ class Source(Protocol):
         ...
 
     async def refusal(self) -> Reason | None:
-        """Why the source takes no writes, though it can be followed; None if it takes them."""
+        """Why the source accepts no writes although it can be followed; None if it accepts them."""
         ...
 
     async def close(self) -> None:
@@ -155,8 +155,8 @@ def digest_of(write: SentWrite) -> str:
     """Identifies a write. Stores with different histories, as after restoring a backup, have different digests for the
     same revision.
 
-    It is the SHA-256 of a JSON object as `encode` would write it. The documents are neither parsed nor joined, because
-    a zone may have many megabytes.
+    The digest is the SHA-256 of a JSON object as `encode` would write it. That text is hashed piece by piece, without
+    parsing or joining the documents, because a zone may have many megabytes.
     """
     if isinstance(write, DiffWrite):
         return write.digest

@@ -33,8 +33,8 @@ ENTRY = "# revision "
 
 
 async def give_up_own_writes(store: ReplicatedStore, primary: RemoteNode) -> bool:
-    """Replaces the documents with those of the new primary, if this node made writes after the promotion. These writes
-    are saved in a file. Returns False if the histories differ for another reason."""
+    """Replaces the documents with the new primary's, if this node made writes after the promotion. These writes are
+    saved in a file. Returns False if the histories differ for another reason."""
     for promotion in await primary.promotions():
         local_history = await _history_around(store, promotion)
         if local_history is None:
@@ -43,7 +43,7 @@ async def give_up_own_writes(store: ReplicatedStore, primary: RemoteNode) -> boo
         writes = await _unreplicated(store, primary, last_before, later_writes)
         if not writes:
             continue  # the promotion comes with the next writes
-        copy = await primary.copy()  # before saving, or each failed attempt would leave a file
+        copy = await primary.copy()  # this comes before saving, because each failed attempt would leave a file
         await asyncio.to_thread(save_writes, store.local.path.parent, writes, primary.name)
         await store.local_copy.replace(copy)
         return True
@@ -51,8 +51,10 @@ async def give_up_own_writes(store: ReplicatedStore, primary: RemoteNode) -> boo
 
 
 async def _history_around(store: ReplicatedStore, promotion: Write) -> tuple[Write, Sequence[Write]] | None:
-    """The last write of the store before a promotion, and its writes from the revision of the promotion on, oldest
-    first. None if the store has the promotion too, or if its history does not go back that far."""
+    """Returns the store's last write before a promotion, and its writes from the promotion's revision on, oldest first.
+
+    Returns None if the store has the promotion too, or if its history does not go back that far.
+    """
     first = promotion.revision
     if await store.revision() < first:
         newest = await store.history(limit=1)
@@ -70,8 +72,10 @@ async def _history_around(store: ReplicatedStore, promotion: Write) -> tuple[Wri
 async def _unreplicated(
     store: ReplicatedStore, primary: RemoteNode, last_before: Write, later_writes: Sequence[Write]
 ) -> Sequence[Write]:
-    """The `later_writes`, and the earlier writes that the new primary lacks too: it may have been restored from a
-    backup, and have made some writes before it was promoted. Raises Conflict if it lacks too many."""
+    """The `later_writes`, and the earlier writes that the new primary lacks too. Raises Conflict if there are too many.
+
+    The new primary may lack earlier writes if it was restored from a backup, and made writes before it was promoted.
+    """
     unreplicated = deque(later_writes)
     write = last_before
     for _ in range(MAX_OWN_REVISIONS):
