@@ -73,7 +73,7 @@ class ReplicaSet:
                 self._exchange_promotions,
                 self._announce_primary,
                 self._report_unreplicated,
-                self._add_used_keys,
+                self._restore_token,
             ):
                 group.create_task(restart_on_error(loop, loop.__qualname__))
 
@@ -192,7 +192,7 @@ class ReplicaSet:
             self._node.problems.note(UNREPLICATED, reason if saved else None)
             await asyncio.sleep(UPKEEP_INTERVAL)
 
-    async def _add_used_keys(self) -> None:
+    async def _restore_token(self) -> None:
         """Stores the token of this node again if it was revoked, because the node was removed while it was unreachable.
         Otherwise no command on its machine would work until its next start."""
         name = local_name(self._node.place)
