@@ -76,7 +76,7 @@ def create_console(url: str, cookie_secret: str, pacing: Pacing) -> ASGIApp:
 
 
 def is_internal(record: logging.LogRecord) -> bool:
-    """Whether a log record is about an error of the console. Refusals of the node are only shown to the user."""
+    """Whether a log record is about an error of the console. The node's errors are shown to the user, not logged."""
     return not isinstance(record.msg, TrunklineError)
 
 
@@ -98,7 +98,7 @@ class Feeds:
         self._feeds: WeakValueDictionary[str, Feed] = WeakValueDictionary()
 
     def of(self, token: str) -> Feed:
-        """The feed of that token; created if there is none."""
+        """The feed of a token; it is created on first use."""
         feed = self._feeds.get(token)
         if feed is None:
             feed = self._feeds[token] = Feed(Client(self._url, token, keeps_json=False), self._pacing)
@@ -128,8 +128,7 @@ def _add_page(page: Page, pages: tuple[Page, ...], feeds: Feeds) -> None:
             user = Holder("?", Role.VIEWER, permissions=Permissions())
             login_error = error
         t = replace(translator_for(request), lines=feed.lines)
-        parameters = dict(request.path_params), dict(request.query_params)
-        ctx = PageContext(t, feed, user, *parameters)
+        ctx = PageContext(t, feed, user, dict(request.path_params), dict(request.query_params))
         ui.on_exception(ctx.show_error)
         register_tab()
         with draw_frame(ctx, page, pages):
@@ -144,7 +143,7 @@ def _add_page(page: Page, pages: tuple[Page, ...], feeds: Feeds) -> None:
 
 
 def _add_search(pages: tuple[Page, ...], feeds: Feeds) -> None:
-    """The results of the search, as HTML."""
+    """Adds the route that returns search results as HTML."""
 
     @pages_app.get(search.PATH)
     async def show_results(request: Request, text: str = "") -> Response:
@@ -171,7 +170,7 @@ async def _read_user(feed: Feed) -> Holder:
 
 
 def _reload_when_ready(ctx: PageContext, error: TrunklineError) -> None:
-    """Reloads the page once the node is ready, if that was the reason of the error."""
+    """If the error says that the node is unreachable or not ready, reloads the page once the node is ready."""
     if not isinstance(error, Unreachable | NotReady):
         return
     failed_at = time.time()

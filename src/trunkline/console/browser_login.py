@@ -20,7 +20,7 @@ from trunkline.console.unsaved_input import FORGET
 from trunkline.reasons.reason import Reason
 
 MAX_AGE = 30 * 86_400
-"""Seconds after which a login ends, and its cookie."""
+"""Seconds after which a login and its cookie expire."""
 
 KEY = "key"
 """In the cookie: the key that encrypts the token."""
@@ -32,7 +32,7 @@ REFUSED = "refused"
 """In the storage: why the last login was refused or has ended, until the login page has shown it."""
 
 LEGACY_KEYS = ("token", "key")
-"""What earlier versions stored: the token as text."""
+"""Storage keys of earlier versions, which stored the token unencrypted."""
 
 Session = MutableMapping[str, Any]
 
@@ -41,14 +41,14 @@ _open_pages: defaultdict[str, set[Client]] = defaultdict(set)
 
 
 def store_login(cookie: Session, storage: Session, token: str) -> None:
-    """Replaces the login of a browser. `cookie` is the content of its cookie, `storage` what is stored here for it."""
+    """Replaces the login of a browser. `cookie` is the content of its cookie, `storage` its server-side storage."""
     key = Fernet.generate_key()
     cookie[KEY] = key.decode()
     storage[LOGIN] = Fernet(key).encrypt(token.encode()).decode()
 
 
 def stored_token(cookie: Session, storage: Session) -> str:
-    """The token of the browser's login, or an empty text if there is none, or if it has ended."""
+    """The token of the browser's login; empty if the browser is not logged in, or if the login has expired."""
     with suppress(InvalidToken, ValueError):
         return Fernet(cookie.get(KEY, "")).decrypt(storage.get(LOGIN, ""), ttl=MAX_AGE).decode()
     return ""
@@ -60,7 +60,7 @@ def end_of_login(error: Reason) -> Reason:
 
 
 def remove_former_logins(folder: Path) -> None:
-    """Removes the tokens that earlier versions stored as text. These users have to log in again."""
+    """Removes the tokens that earlier versions stored unencrypted. Their users have to log in again."""
     for path in folder.glob("storage-user-*.json"):
         with suppress(OSError, ValueError):
             stored = json.loads(path.read_text(encoding="utf-8"))
@@ -72,7 +72,7 @@ def remove_former_logins(folder: Path) -> None:
 
 
 def register_tab() -> None:
-    """Adds the current page to those of its browser, until it is closed."""
+    """Registers the current page as an open page of its browser, until the page is closed."""
     browser = app.storage.browser["id"]
     client = context.client
     _open_pages[browser].add(client)

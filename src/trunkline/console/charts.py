@@ -1,6 +1,6 @@
 """Charts over time, as SVG with the same facts as text below it.
 
-They are markup from the server, so that a page with a chart needs no library.
+The server renders them as markup, so that a page with a chart needs no JavaScript library.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ NAMED_COLORS = ("telecom", "unicom", "mobile", "edu", "default")
 """Lines with a colour of their own in the style sheet."""
 
 MIN_STEPS = 12
-"""Steps that the axis covers at least. Until a node has data for the whole range, its chart is shorter."""
+"""The minimum number of steps on the axis. Until a node has data for the whole range, its chart is shorter."""
 
 MAX_LISTED_MARKS = 5
 """Events that are listed below a chart. The chart itself has a line for every event."""
@@ -38,7 +38,7 @@ SHOW_VALUES = """(event) => {
   plot.style.setProperty("--at", (step + 0.5) / steps);
   for (const one of plot.querySelectorAll("[data-values]")) one.textContent = one.dataset.values.split("|")[step];
 }"""
-"""Handles events of the pointer and of keys in the element around a chart: shows the values of one step."""
+"""Handles pointer and key events of the element around a chart: shows the values of one step."""
 
 Values = Sequence[float | None]
 
@@ -73,7 +73,7 @@ class Axis:
 
     @classmethod
     def of(cls, day: Day, curves: Sequence[Curve]) -> Axis:
-        """The axis for curves of that day. It begins with their first value."""
+        """The axis for the curves of `day`. It begins with the first step that has a value."""
         count = len(curves[0].values) if curves else MIN_STEPS
         empty_steps = min((_leading_gap(curve.values) for curve in curves), default=count)
         steps = max(MIN_STEPS, count - empty_steps)
@@ -92,7 +92,10 @@ class Axis:
         return "%H:%M" if self.step < HOUR else "%m-%d %H:%M"
 
     def position(self, at: float) -> float:
-        """The time in steps since the start. The node begins a step up to a minute late: until then it is the end."""
+        """A time as the number of steps since the start, at most the end of the axis.
+
+        The node begins a step up to a minute late, so a recent time can be beyond the last step.
+        """
         return min((at - self.start) / self.step, self.steps)
 
 
@@ -139,15 +142,17 @@ def line_color(line: str) -> str:
 
 def nth_color(index: int) -> str:
     """A colour for a curve that is not about a line. Neighbours in a list get clearly different colours."""
-    return f"hsl({(210 + 137 * index) % 360} 60% 50%)"
+    hue = (210 + 137 * index) % 360  # begins with blue, and advances by the golden angle
+    return f"hsl({hue} 60% 50%)"
 
 
 def round_up(value: float) -> float:
-    """The next number with one digit, such as 600 for 522; 1 for 0."""
+    """Rounds up to one significant digit, such as 600 for 522. Returns 1 for 0."""
     if value <= 0:
         return 1.0
     unit = 10.0 ** math.floor(math.log10(value))
-    return next(unit * factor for factor in range(1, 11) if value <= unit * factor * (1 + 1e-9))
+    tolerance = 1 + 1e-9  # for floating-point rounding errors
+    return next(unit * factor for factor in range(1, 11) if value <= unit * factor * tolerance)
 
 
 def _leading_gap(values: Values) -> int:

@@ -31,7 +31,7 @@ class DocumentId(NamedTuple):
         return cls(document.kind, document.key)
 
     def as_filter(self) -> dict[str, Json]:
-        """The filter of the API for the objects that use this document."""
+        """The API filter that selects the objects that use this document."""
         return {self.kind: self.key}
 
 
@@ -49,7 +49,7 @@ STATUS_TYPES: Mapping[str, type[ObjectStatus]] = {
 
 @dataclass(frozen=True, eq=False)
 class ConsoleState:
-    """One consistent state of the node. The rows are those of the API's status lists.
+    """One consistent state of the node. `rows` come from the API's status lists.
 
     States are compared by identity, so that results computed from a state can be cached for all pages.
 
@@ -96,6 +96,6 @@ def stored_document(model: type[D], body: Json) -> D:
 
 
 def stored_documents(sections: Mapping[str, Iterable[Json]]) -> dict[DocumentId, Document]:
-    """The documents of a response of the API, which has them by section."""
+    """The documents of an API response, which groups them by section."""
     documents = (stored_document(SECTIONS[section], body) for section, bodies in sections.items() for body in bodies)
     return {DocumentId.of(document): document for document in documents}

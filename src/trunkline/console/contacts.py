@@ -39,7 +39,7 @@ SENT = State("ok", "check_circle", "Sent")
 FAILED = State("down", "cancel", "Failed")
 
 MAX_WRITE_ATTEMPTS = 3
-"""How often a write is tried while other documents change."""
+"""How often a write is attempted if it conflicts with writes of other documents."""
 
 
 class Contacts:
@@ -81,7 +81,7 @@ class Contacts:
         return lambda group: switch.set_value(self._is_alerted(name))
 
     async def _switch(self, name: str, alerted: bool) -> None:
-        """Writes the new position of a switch. It also moves when the list shows a new state, which needs no write."""
+        """Writes the new position of a switch. A switch also moves when the page is updated; that needs no write."""
         if alerted != self._is_alerted(name):
             await self._ctx.try_call(set_alerted, self._ctx.client, name, alerted)
 
@@ -96,7 +96,8 @@ class Contacts:
 
 
 async def edit_group(ctx: PageContext, name: str = "") -> None:
-    """Opens the form for the contact group of that name, or for a new one, which then receives all alerts."""
+    """Opens the form for the named contact group, or for a new group if `name` is empty. A new group receives all
+    alerts."""
     t = ctx.t
 
     def draw(fields: Fields, group: ContactGroup) -> Callable[[], Json]:
@@ -135,7 +136,7 @@ class _Channels:
         ui.button(t("Add channel"), icon="add", on_click=lambda: self._add(NEW_CHANNEL)).props("flat")
 
     def values(self) -> list[Json]:
-        """The channels as JSON. From now on, the errors of each channel are shown at its input."""
+        """The channels as JSON. Also registers each channel's input, so that errors of the channel appear beside it."""
         values = []
         for index, channel in enumerate(self._channels):
             self._fields.add(f"channels.{index}", channel.target)
@@ -172,7 +173,7 @@ class _Channels:
 
 
 def severity_select(t: Translator, value: Severity) -> ui.select:
-    """Draws the input for the least severity of a channel."""
+    """Draws the input for the minimum severity of a channel."""
     choices = {"warning": t("Warnings and critical alerts"), "critical": t("Only critical alerts")}
     select = ui.select(choices, label=t("Severity"), value=str(value)).classes("wide")
     select.props["hint"] = t("Critical: access domains have no working server, or a node has an urgent problem.")
@@ -210,7 +211,7 @@ URL_EXAMPLES = {
 
 @dataclass(frozen=True, slots=True)
 class Service:
-    """`hint` says where the URL comes from, `example` is the beginning of it."""
+    """A notification service. `hint` says where to get its URL, and `example` is how such a URL begins."""
 
     name: str
     hint: str
@@ -232,11 +233,11 @@ SERVICES: Mapping[str, Service] = {
     MAIL: Service("E-mail", "Separate several addresses by commas."),
     WEBHOOK: Service("Webhook", "It receives title, message and type as JSON, by POST.", "https://"),
 }
-"""By scheme, in the order of the page."""
+"""URL scheme → service, in the order in which the page shows them."""
 
 
 def choice_for(service: str) -> str:
-    """The entry of SERVICES for what `service_of` returns; empty if it is another service."""
+    """The key in SERVICES for a result of `service_of`; empty if SERVICES does not list that service."""
     if service == "lark":
         return "feishu"
     return service if service in SERVICES else ""
@@ -271,8 +272,8 @@ class SendResults(MarkupElement):
         self.props("aria-live=polite")
 
     async def follow(self, test: Awaitable[Sequence[DeliveryResult]]) -> None:
-        """Shows that a test is sent, which can take some seconds, and then the result of each channel. Raises the
-        errors of the test."""
+        """Shows "Sending …" while the test runs, which can take some seconds, and then the result of each channel.
+        Raises the errors of the test."""
         self.show(html_tag("p", {"class": "quiet"}, self._t("Sending a test message …")))
         try:
             rows = await test
@@ -287,8 +288,10 @@ class SendResults(MarkupElement):
 
 
 def set_alerted(client: Client, name: str, alerted: bool, new: Json = None) -> ApplyResult:
-    """Sets whether a contact group receives all alerts, or only those of access domains that name it. A `new` group is
-    saved at the same time. Tries again if other documents change meanwhile."""
+    """Sets whether a contact group receives all alerts, or only the alerts of access domains that name the group.
+
+    `new` is a new group to save in the same write. Tries again if other documents change meanwhile.
+    """
     if new:
         reason = "new contact for alerts"
     elif alerted:

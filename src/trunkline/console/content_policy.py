@@ -1,8 +1,8 @@
 """Security of the pages: refuses requests from other sites, and adds the security headers.
 
 A page runs only its own scripts, and loads nothing from other sites. Each page has a new nonce, so inline scripts and
-event handlers that somebody managed to put into a page do not run. The framework compiles templates in the browser,
-which takes 'unsafe-eval', and sets styles of elements.
+event handlers that were injected into a page do not run. The policy has two exceptions for the framework:
+'unsafe-eval', because it compiles templates in the browser, and inline styles, because it sets styles of elements.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from starlette.types import ASGIApp, Message, Receive, Scope, Send
 from starlette.websockets import WebSocketClose
 
 NONCE = "nonce"
-"""The key in the scope of a request."""
+"""The key of the nonce in the ASGI scope of a request."""
 
 POLICY = (
     "default-src 'none'; script-src 'self' 'nonce-{nonce}' 'unsafe-eval'; style-src 'self' 'unsafe-inline'; "
@@ -35,7 +35,7 @@ def policy_for(scope: Scope) -> bytes:
 
 
 def allowed(script: str) -> str:
-    """A `<script>` element of ours, with the nonce of the page that is being built."""
+    """Adds the nonce of the page that is being built to one of the console's own `<script>` elements."""
     request = context.client.request
     assert request is not None
     return script.replace("<script", f'<script nonce="{request.scope[NONCE]}"')

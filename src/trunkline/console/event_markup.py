@@ -24,7 +24,7 @@ MAX_SHOWN = 3
 UNDOABLE = SECTION_OF.keys()
 
 TIMES = {("override", "since"), ("override", "expires"), ("maintenance", "starts"), ("maintenance", "ends")}
-"""Kinds with their fields that are times."""
+"""(kind, field) of the fields whose values are times."""
 
 SIGNS = {"created": "+", "changed": "~", "deleted": "−"}
 
@@ -56,7 +56,7 @@ def _alert_state(row: LoggedAlert) -> State:
 
 
 def delivery_lines(t: Translator, row: LoggedAlert, deliveries: Sequence[LoggedDelivery]) -> Iterator[Markup]:
-    """Who got an alert, and why the others did not."""
+    """Which contacts received an alert, and why the others did not."""
     if not row.groups:
         cause = t.reason(row.not_sent) if row.not_sent else t("no contact receives it")
         yield _line(t("Not sent: {cause}", cause=cause), "quiet")
@@ -165,7 +165,7 @@ def differences(change: RecordedChange, t: Translator) -> Iterator[tuple[str, st
 
 
 def _text(change: FieldChange, value: object) -> str:
-    """A list item without fields of its own is shown by its name."""
+    """A value as text. A list item that has no fields is shown by its name."""
     return value_text(value) if value != {} else change.field.rpartition(".")[2]
 
 
@@ -175,7 +175,7 @@ def _entry(t: Translator, at: float, state: State, *content: str) -> Markup:
 
 
 def _first(t: Translator, lines: Sequence[Markup], left_out: int) -> Iterator[Markup]:
-    """MAX_SHOWN lines, and the others to expand. `left_out` more are only counted."""
+    """The first MAX_SHOWN lines, and the others in an expandable section. `left_out` more lines are only counted."""
     yield from lines[:MAX_SHOWN]
     rest = [_line(t("… and {count} more", count=left_out), "quiet")] if left_out else []
     if others := lines[MAX_SHOWN:]:

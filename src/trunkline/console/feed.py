@@ -1,7 +1,7 @@
 """Follows the node for all open pages of one token, with one long poll for all of them.
 
-Its state has what every page needs. With each new state, pages read what they show of the node's other documents
-through `reader`. How long the node takes to respond, and how busy this machine is, decide how often pages are updated.
+The feed's state has what every page needs. After each new state, a page reads any other documents that it shows through
+`reader`. How often pages are updated depends on the node's response time and on how busy this machine is.
 """
 
 from __future__ import annotations
@@ -46,17 +46,17 @@ TIMEOUT_CHECK_INTERVAL = 1.0
 """Seconds between two checks for an overdue response."""
 
 WRITE_TIMEOUT = 2.0
-"""Seconds that a user who changed something waits at most until the pages show it."""
+"""The maximum seconds that a user waits after a write for the pages to show it."""
 
 RETRY_DELAY = 1.0
 """Seconds until the next poll after an error."""
 
 IDLE_TIMEOUT = 5.0
-"""Seconds after which the thread ends without listeners: long enough to go from one page to the next."""
+"""Seconds without listeners after which the thread ends: long enough to go from one page to the next."""
 
 SECOND_READ_DELAY = 10.0
-"""Seconds after a change until everything is read once more: the text of a check's last result and the time of a
-location's last report change without being reported as changes."""
+"""Seconds after a change until everything is read once more. The node does not report every change: it leaves out the
+text of a check's last result and the time of a location's last report."""
 
 SMALL_KINDS = ("line", "place", "contact_group", "settings", "maintenance")
 """Kinds with few documents. All of them are always in the state."""
@@ -139,7 +139,7 @@ class Feed:
                 self._check_timeout()
 
     def _should_run(self) -> bool:
-        """Decides under the lock, so that a listener who subscribes after a False starts a new thread."""
+        """Whether the thread continues. Takes the lock, so that a later listener starts a new thread if it ends."""
         with self._lock:
             if self._listeners or time.monotonic() - self._last_unsubscribed < IDLE_TIMEOUT:
                 return True
@@ -150,7 +150,7 @@ class Feed:
         version = ""
         state = self.state or ConsoleState()
         while self._should_run():
-            started = math.inf  # only updates count for the pause: the first read is slow, but happens only once
+            started = math.inf  # the first read is slow but happens only once, so it does not lengthen the pause
             retry_delay = 0.0
             try:
                 polled = self._poll(version)
@@ -159,7 +159,7 @@ class Feed:
                         version = ""
                     if self.state is state:
                         continue
-                    # _check_timeout reported an overdue response meanwhile, so its state must be replaced.
+                    # Meanwhile _check_timeout published a state with an error, which must now be replaced.
                     state = replace(state, read_at=time.time())
                 else:
                     if version:
@@ -211,7 +211,7 @@ class Feed:
         published.wait(RETRY_DELAY)
 
     def _read(self, before: ConsoleState, changes: Changes) -> ConsoleState:
-        """Reads documents only if there is a new revision of them."""
+        """Reads the new state. The documents are read only if their revision has changed."""
         status = changes.status
         revision = changes.revision
         documents = before.documents
@@ -262,7 +262,7 @@ class ResponseTimer:
         return time.monotonic() > self._deadline
 
     def start_poll(self, seconds: float) -> None:
-        """Call it before a long poll that the node may hold for so many seconds."""
+        """Call it before a long poll that the node may hold for `seconds`."""
         self._deadline = time.monotonic() + seconds + POLL_MARGIN
 
     def received(self, response: T) -> T:

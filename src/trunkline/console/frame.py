@@ -61,7 +61,7 @@ SHEET = "\n".join(sheet.read_text() for sheet in sorted(ASSETS.glob("*.css")))
 """All style sheets as one file, because browsers wait for each of them before they show anything."""
 
 STYLE = f'<link rel="stylesheet" href="/style.css?{sha256(SHEET.encode()).hexdigest()[:16]}">'
-"""The URL contains a hash of the content, so browsers can cache it for good."""
+"""The URL contains a hash of the content, so browsers can cache it indefinitely."""
 
 TIME_ZONE_SCRIPT = f"""<script>
   (() => {{
@@ -76,9 +76,10 @@ TIME_ZONE_SCRIPT = f"""<script>
     addEventListener("load", () => requestAnimationFrame(() => setTimeout(store, delay)));
   }})();
 </script>"""
-"""Stores the browser's time zone in a cookie. A page that was made for another offset from UTC is loaded again at once.
-Otherwise the script waits until the page is visible, and longer if there is a cookie already, because finding out the
-name takes up to 0.1 s."""
+"""Stores the browser's time zone in a cookie. A page that was rendered for another UTC offset is reloaded at once.
+
+Otherwise the script waits until the page is visible, because looking up the time zone's name takes up to 0.1 s. It
+waits longer if the cookie already exists."""
 
 REMOVE_PRERENDERED = """<script type="module">
   new MutationObserver((_, app) => { app.disconnect(); document.getElementById("first-sight").remove(); })
@@ -100,7 +101,7 @@ TO_LOG_IN = FORGET + "location.assign('/login?then=' + encodeURIComponent(locati
 
 
 def start_page(t: Translator, title: str) -> ui.dark_mode:
-    """Sets the title, style sheet and theme of a page, also of one without a login."""
+    """Sets the title, style sheet and theme of a page. Pages that need no login use it too."""
     ui.page_title(f"{title} · trunkline")
     is_dark = THEMES[_theme()].is_dark
     utc_offset = datetime.now(UTC).astimezone(t.zone).utcoffset() or timedelta()
@@ -109,7 +110,7 @@ def start_page(t: Translator, title: str) -> ui.dark_mode:
     ui.add_head_html(STYLE + allowed(time_zone_script + keep_current(t) + input_scripts))
     ui.add_body_html(allowed(DARK_SCRIPT % json.dumps(is_dark)))
     client = context.client
-    client.page = copy(client.page)  # all clients share it, and it has the language of the framework's own texts
+    client.page = copy(client.page)  # all clients share the page object, but each needs its own language
     client.page.language = TAGS[t.language]
     return ui.dark_mode(is_dark)
 
@@ -150,7 +151,7 @@ def draw_frame(ctx: PageContext, page: Page, pages: Sequence[Page]) -> ui.elemen
 
 
 def _draw_kind(t: Translator, page: Page, pages: Sequence[Page]) -> None:
-    """The kind of the page's object, as a link to the list of all of them if there is one."""
+    """Draws the kind of the page's object. It links to the list of such objects, if there is a list."""
     for list_page in pages:
         if list_page is not page and list_page.contains(page):
             ui.link(t(list_page.title), list_page.path)
@@ -213,7 +214,7 @@ class Notice:
 
 
 class Live:
-    """The sign in the header and the notices."""
+    """The indicator in the header that shows whether the page is live, and the notices."""
 
     def __init__(self, t: Translator) -> None:
         self._t = t
@@ -224,7 +225,7 @@ class Live:
             Text("span", t("Disconnected"), "disconnected")  # shown by the style sheet
 
     def show(self, state: ConsoleState, notice_area: MarkupElement) -> None:
-        """Updates the sign and the notices, if they changed."""
+        """Updates the indicator and the notices, if they changed."""
         if state.is_unauthorized:
             if state.error:
                 self._storage[REFUSED] = end_of_login(state.error).as_json()
@@ -241,7 +242,7 @@ class Live:
 
 
 def notices(t: Translator, state: ConsoleState) -> tuple[Notice, ...]:
-    """The notices for a state. While the node does not respond there is only that one, because the others may be
+    """The notices for a state. While the node does not respond, that is the only notice, because the others may be
     outdated."""
     if state.error:
         if not state.last_response:
@@ -273,7 +274,7 @@ def _sentence(text: str) -> str:
 
 
 def _without_problems(status: NodeStatus) -> Reason:
-    """How the node answers: the rest of its reason is shown with its problems."""
+    """The reason of the node's status without its problems, which have their own notices."""
     problems = [problem.reason for problem in status.problems]
     parts = dict(status.reason.parameters).get("reasons", (status.reason,))
     return several([part for part in parts if part not in problems] or [status.reason])
@@ -288,7 +289,7 @@ def add_prerendered_page() -> None:
 
 def _drawn(element: ui.element) -> Markup:
     """The HTML of an element. A component of the framework becomes a `div` whose classes begin with the component's
-    name, because the style sheets of both use it."""
+    name, because the framework's style sheet and the console's both select by that name."""
     if not element.visible or element.tag in HIDDEN_TAGS:
         return Markup()
     is_component = "-" in element.tag

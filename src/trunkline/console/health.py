@@ -1,4 +1,4 @@
-"""The results of health checks: the last ones at each location, and status, latency and uptime before."""
+"""The results of health checks: the latest results at each location, and the history of status, latency and uptime."""
 
 from __future__ import annotations
 
@@ -36,12 +36,14 @@ class Result(NamedTuple):
 
 
 MAX_PERIODS = 20
-"""Listed periods, the newest first."""
+"""How many periods of the health history are listed, the newest first."""
 
 
 def draw_checks(t: Translator, id: DocumentId, section: ui.element) -> Callable[[ConsoleState], None]:
-    """Draws the checks of an object into `section`, the failed ones first, and its health by line if that differs.
-    Returns the function that updates them. The section is hidden while it has nothing to show."""
+    """Draws an object's checks into `section`, failed checks first, and its health by line if that differs by line.
+
+    Returns the function that updates the section. The section is hidden while it has nothing to show.
+    """
 
     def show(state: ConsoleState) -> None:
         pager.show(results_of(state.addresses, id))
@@ -65,8 +67,8 @@ def draw_checks(t: Translator, id: DocumentId, section: ui.element) -> Callable[
 
 
 def draw_monitor_checks(ctx: PageContext, name: str, section: ui.element) -> StatusPager[AddressStatus]:
-    """The checks of a monitor, which can have thousands: only the addresses of the current page are read, those with
-    problems first."""
+    """Draws the checks of a monitor, problems first. A monitor can have thousands, so only the addresses of the current
+    page are read."""
 
     def show(page: StatusPage[AddressStatus]) -> None:
         section.set_visibility(bool(page.count))
@@ -90,7 +92,7 @@ def _draw_table(t: Translator) -> Callable[[Sequence[Result]], None]:
 
 
 def results_of(addresses: Iterable[AddressStatus], id: DocumentId) -> list[Result]:
-    """The results of an address or a monitor in these status rows of addresses, the failed ones first."""
+    """The check results of the address or monitor `id`, failed checks first. They are taken from `addresses`."""
     results: list[Result] = []
     for address in addresses:
         for task in address.tasks:
@@ -151,7 +153,7 @@ def milliseconds(latency: float | None) -> str:
 
 
 def draw_health_history(session: DraftSession, id: DocumentId) -> Update:
-    """Periods in which the status did not change, as a strip and a list. They are read again when it changes."""
+    """Draws the periods of unchanged status, as a strip and a list. They are read again when the status changes."""
     ctx = session.ctx
     t = session.ctx.t
     Text("h2", t("Health history"))
@@ -186,7 +188,7 @@ class Period:
 
 
 def periods(t: Translator, log: Sequence[LoggedStatus], now: float) -> tuple[Period, ...]:
-    """The status log of an address as periods. Both are ordered with the newest first."""
+    """The status log of an address as periods. Both the log and the periods have the newest first."""
     ends = [now, *(entry.at for entry in log)]
     return tuple(
         Period(state_of(entry), entry.at, end, t.reason(entry.reason)) for entry, end in zip(log, ends, strict=False)

@@ -66,7 +66,7 @@ ENGLISH_REASONS = {
     "choose_prefix": "choose another prefix for the names",
     "create_zone": "enter {name} as the zone to create it, or create the zone first",
 }
-"""In the console, options of the command line are fields."""
+"""The English templates. The console overrides two that name command-line options, because it has fields instead."""
 
 REASONS: Mapping[str, Mapping[str, str]] = {"en": ENGLISH_REASONS, "zh": CHINESE_REASONS}
 """By language: the template of each code."""

@@ -63,7 +63,7 @@ def _axis(first: float, last: float) -> Axis:
 
 
 def latencies_by_step(checks: Sequence[Check], axis: Axis) -> Values:
-    """The milliseconds of the slowest check in each step, or None if one of its checks got no response.
+    """For each step, the milliseconds of its slowest check, or None if one of its checks got no response.
 
     A step without a check repeats the check before it. Steps after the last check have no value.
     """

@@ -29,7 +29,7 @@ from trunkline.errors import TrunklineError
 from trunkline.results.line_table import DomainImpact, JobStatus, LayerStatus, LineImpact, TableInfo, TableStatus, Used
 
 MAX_FILE_SIZE = 1 << 30
-"""Bytes of an imported file; the command line accepts larger ones."""
+"""The maximum bytes of an imported file. The command line accepts larger files."""
 
 FORMATS = ("cidr", "csv", "iptoasn", "mmdb", "xdb")
 
@@ -39,20 +39,20 @@ PROGRESS_INTERVAL = 0.2
 """Seconds between two updates of the progress."""
 
 MAX_LISTED = 12
-"""Lines and access domains that are listed; of the others only the number is shown."""
+"""How many lines and access domains are listed. The others are only counted."""
 
 
 Change = Callable[[dict[str, Json], Progress], JobStatus | Used]
-"""A change of the line table. With the parameter `plan` it only returns its effects.
+"""A function that changes the line table. It blocks, reports its progress, and raises TrunklineError.
 
-Otherwise the parameters are `anyway` (in spite of failed safety checks), `why`, and `follows` (the table that the plan
-was made for). It blocks, reports its progress, and raises TrunklineError.
+With the parameter `plan`, it only returns the effects. Otherwise its parameters are `anyway` (apply in spite of failed
+safety checks), `why`, and `follows` (the table that the plan was made for).
 """
 
 
 class LineTablePanel:
-    """The panel of the line table. Operators can import and remove layers and restore the previous table; `changed` is
-    called then."""
+    """The panel of the line table. Operators can import and remove layers and restore the previous table. `changed` is
+    called after each such change."""
 
     def __init__(self, ctx: PageContext, table: TableStatus, changed: Callable[[], None]) -> None:
         self._ctx = ctx
@@ -137,7 +137,10 @@ def restore_previous(client: Client, parameters: Mapping[str, Json], report: Pro
 
 
 async def _ask(ctx: PageContext, path: Path) -> bool:
-    """The form stays open until the file is imported or the user cancels, so that wrong inputs can be corrected."""
+    """Asks how to import the file, and returns whether it was imported.
+
+    The form stays open until the file is imported or the user cancels, so that wrong inputs can be corrected.
+    """
     t = ctx.t
     title = ctx.t("Import {file} into the line table", file=path.name)
 

@@ -23,12 +23,14 @@ from trunkline.errors import NotFound, TrunklineError
 from trunkline.reasons.reason import Reason, read_reason, reason_of
 
 MAX_LENGTH = 4_000
-"""Characters of a form field or URL parameter."""
+"""The maximum characters of a form field or URL parameter."""
 
 
 def login_routes(url: str) -> APIRouter:
-    """The login page and the URL of its form. It is a plain HTML form, so that browsers can save the token. `url` is
-    the node's."""
+    """The routes of the login page and of its form. `url` is the node's API.
+
+    The form is plain HTML, so that browsers can save the token.
+    """
     router = APIRouter()
 
     @router.post("/session")
@@ -59,7 +61,7 @@ def token_of(request: Request) -> str:
 
 
 def local_path(path: str) -> str:
-    """The path if it is one of the console, else "/": links must not lead to other sites."""
+    """The path if it stays within the console, else "/": links must not lead to other sites."""
     return path if path.startswith("/") and not path.startswith(("//", "/\\")) else "/"
 
 
@@ -85,7 +87,7 @@ def draw_login(t: Translator, then: str, refused: str) -> None:
 
 
 def _login_error(url: str, secret: str, address: str) -> Reason | None:
-    """Why the token cannot be used; None if it can. `address` is the browser's, for the node's log."""
+    """Why the token cannot be used; None if it can. `address` is the browser's IP address, for the node's log."""
     try:
         with Client(url, secret or None, timeout=10) as client:
             client.act_for(address)

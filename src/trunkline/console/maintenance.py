@@ -1,4 +1,4 @@
-"""The list of maintenance that is planned ahead, and the form for more."""
+"""The list of planned maintenance, and the form that plans new maintenance."""
 
 from __future__ import annotations
 
@@ -57,7 +57,8 @@ def draw_planned(ctx: PageContext) -> None:
 async def plan_maintenance(ctx: PageContext) -> None:
     """Opens the form. Times are in the browser's time zone."""
     t = ctx.t
-    names = [row.name for row in (await ctx.statuses(AddressStatus, MAX_OFFERED_NAMES, order="key")).rows]
+    first_page = await ctx.statuses(AddressStatus, MAX_OFFERED_NAMES, order="key")
+    names = [row.name for row in first_page.rows]
 
     def moment(field: str, typed: str | None) -> datetime:
         try:

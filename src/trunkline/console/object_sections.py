@@ -1,4 +1,7 @@
-"""The sections of the page of a pool, an address or a monitor. Each function draws one and returns its update."""
+"""The sections of the page of a pool, an address or a monitor.
+
+Each function draws one section, and returns a function that updates it if it needs one.
+"""
 
 from __future__ import annotations
 
@@ -49,8 +52,8 @@ class Link(NamedTuple):
 
 
 class LinkList:
-    """Links to objects with their states. `empty_text` is shown if there are none. With `reasons`, each object that is
-    not up has its reason."""
+    """Links to objects with their states. `empty_text` is shown if there are none. With `reasons`, the list also shows
+    why an object is not up."""
 
     def __init__(self, t: Translator, title: str, empty_text: str, *, reasons: bool = False) -> None:
         self._t = t
@@ -60,7 +63,7 @@ class LinkList:
         self._rows = Rows[DocumentId, Link](ui.element("ul").classes("object-links"), self._draw, empty_text)
 
     def show(self, links: Sequence[Link], count: int) -> None:
-        """Shows these of so many links."""
+        """Shows one page of links. `count` is the number of links on all pages."""
         self._heading.set_text(f"{self._title} ({count})" if count > 1 else self._title)
         self._rows.show({link.id: link for link in links})
 
@@ -160,7 +163,7 @@ def draw_results(session: DraftSession, id: DocumentId) -> Update | None:
 
 
 def reason_text(t: Translator, row: ObjectStatus) -> str:
-    """Why a row has its state. For an address that is up, its checks show newer results."""
+    """Why a row has its state. Empty for an address that is up, because its checks show newer results."""
     if isinstance(row, MonitorStatus):
         up = t("{up} of {count} addresses up", up=row.succeeding, count=row.checks)
         return up if row.checks else t("No address uses it.")
@@ -170,7 +173,8 @@ def reason_text(t: Translator, row: ObjectStatus) -> str:
 
 
 def main_settings(t: Translator, kind: str, body: Values) -> Iterator[tuple[str, str]]:
-    """Label and value of the main settings, and of others that are not the default or matter because of another one."""
+    """Label and value of each main setting. Another setting is included only if it differs from its default, or if it
+    applies only because of the value of some other setting."""
     layout = LAYOUTS[kind]
     fields = KINDS[kind].model_for(body).model_fields
     for field in layout.fields:

@@ -9,7 +9,7 @@ CPU_SHARE = 0.3
 """The share of the machine's idle processor time that reading and updating pages may use."""
 
 MIN_IDLE_SHARE = 0.01
-"""A busier machine counts as this idle, which avoids a division by zero."""
+"""The lower limit of the measured idle share, which avoids a division by zero."""
 
 PROC_STAT = Path("/proc/stat")
 """The processor time of all cores, by use: proc_stat(5)."""
@@ -28,7 +28,7 @@ class Pacing:
     max_pause: float = 5.0
 
     def pause_after(self, update_seconds: float, idle_share: float) -> float:
-        """The seconds to wait after an update that took so long, while this share of the processors was idle."""
+        """The seconds to wait after an update that took `update_seconds` while `idle_share` of the CPU was idle."""
         usable_share = CPU_SHARE * max(idle_share, MIN_IDLE_SHARE)
         pause = update_seconds / usable_share
         return min(max(pause, self.min_pause), self.max_pause)
@@ -42,7 +42,7 @@ class CpuIdle:
         self._last_ticks = (0,) * TIME_COLUMNS
 
     def share(self) -> float:
-        """The idle share of all cores, from 0 to 1, since the last call or else since the machine started."""
+        """The idle share of all cores since the last call, from 0 to 1. The first call measures since boot."""
         ticks = self._read_ticks()
         elapsed = [now - before for now, before in zip(ticks, self._last_ticks, strict=True)]
         self._last_ticks = ticks

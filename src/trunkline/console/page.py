@@ -30,7 +30,7 @@ TIME_ZONE_COOKIE = "zone"
 """Name of the cookie with the browser's time zone."""
 
 RESEND_CHECK_INTERVAL = 0.02
-"""Seconds between two checks whether all messages have been sent again to a browser that reconnected."""
+"""Seconds between two checks of whether a reconnected browser has been sent all the messages that it missed."""
 
 
 class Group(StrEnum):
@@ -44,8 +44,11 @@ class Group(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Page:
-    """`path` can have parameters, as in `/domains/{name}/{type}`. `group` and `position` are those in the menu;
-    `position` is None for pages that are not in it. `is_useful` says for which states the menu has it."""
+    """A page of the console. `path` can have parameters, as in `/domains/{name}/{type}`.
+
+    `group` and `position` place the page in the menu; `position` is None for a page that is not in the menu. The menu
+    offers the page only while `is_useful` is true for the node's state.
+    """
 
     path: str
     title: str
@@ -56,7 +59,7 @@ class Page:
     group: Group = Group.NONE
 
     def contains(self, page: Page) -> bool:
-        """Whether this is that page, or the list that has the page's object."""
+        """Whether this page is `page` itself, or the list that contains the object of `page`."""
         return page is self or page.path.startswith(f"{self.path}/")
 
 
@@ -90,7 +93,7 @@ class PageContext:
 
     @property
     def state(self) -> ConsoleState:
-        """The newest state of the node; an empty one until there is one."""
+        """The newest state of the node; an empty state until the first has been read."""
         return self.feed.state or ConsoleState()
 
     def may_change(self, kind: str) -> bool:
@@ -112,8 +115,10 @@ class PageContext:
         return await asyncio.to_thread(work, *args, **kwargs)
 
     async def statuses(self, shape: type[T], limit: int, **filters: Json) -> StatusPage[T]:
-        """Some status rows of that type, read once for all pages. `filters` are those of `NodeReader.statuses`. Raises
-        TrunklineError."""
+        """Up to `limit` status rows of the type `shape`; all pages share one read. Raises TrunklineError.
+
+        For `filters`, see `NodeReader.statuses`.
+        """
         read_at = self.state.read_at
         return await self.call(lambda: self.feed.reader.statuses(read_at, shape, limit=limit, **filters))
 
@@ -156,7 +161,8 @@ class PageContext:
             self.show_error_text(self.t("Internal error. Details are in the console's log: {fault}", fault=repr(error)))
 
     def show_error_text(self, text: str) -> None:
-        """Shows a message above the buttons of the open dialog. Without one, it stays until the user closes it."""
+        """Shows a message above the buttons of the open dialog. If no dialog is open, shows a notification that stays
+        until the user closes it."""
         elements = page_context.client.elements.values()
         dialogs = [element for element in elements if isinstance(element, ui.dialog) and element.value]
         if not dialogs:
@@ -187,7 +193,7 @@ class PageContext:
                     listener(state)
 
         async def resume() -> None:
-            # Messages that were lost are sent again first. They would overwrite newer updates.
+            # Wait until the missed messages have been sent again, or they would overwrite newer updates.
             while client.outbox.messages and client.has_socket_connection:  # noqa: ASYNC110  there is no event for it
                 await asyncio.sleep(RESEND_CHECK_INTERVAL)
             if not client.has_socket_connection:
@@ -219,7 +225,7 @@ class PageContext:
                 with suppress(TrunklineError):
                     await work()
 
-        @cache  # once, although the browser may reconnect
+        @cache  # starts the timer only once, even if the browser reconnects
         def start() -> None:
             with element:
                 ui.timer(seconds, try_call)

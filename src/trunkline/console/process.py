@@ -43,8 +43,10 @@ START_TIMEOUT = 60.0
 class Settings:
     """How the console runs. `listen` is (address, port), `url` the node's API, `folder` holds logins and drafts.
 
-    A `child` process ends when its standard input closes, and waits for its port, which an earlier console may still
-    use. Without `tls` the console serves plain HTTP. `insecure` suppresses the warning about a `url` that is plain HTTP
+    A `child` process ends when its standard input closes. It also waits for its port, which an earlier console may
+    still be using.
+
+    Without `tls` the console serves plain HTTP. `insecure` suppresses the warning that is logged if `url` is plain HTTP
     to another machine.
     """
 
@@ -105,7 +107,7 @@ def run_console(settings: Settings) -> None:
 
 
 def _log_changes() -> Callable[[Reason | None], None]:
-    """Logs each problem once, although it is reported every second."""
+    """Returns a callback that logs each certificate problem once, although the problem is reported every second."""
     last_problem: Reason | None = None
 
     def report(problem: Reason | None) -> None:
@@ -118,6 +120,7 @@ def _log_changes() -> Callable[[Reason | None], None]:
 
 
 def _end_with_input() -> None:
+    """Waits until standard input closes, and then terminates the process."""
     while os.read(0, 4096):
         pass
     os.kill(os.getpid(), signal.SIGTERM)

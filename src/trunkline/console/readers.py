@@ -30,25 +30,27 @@ MAX_KEYS_PER_REQUEST = 100
 """Documents that are read with one request."""
 
 MAX_CACHED_RESULTS = 200
-"""Results that are kept at a time, however long nothing changes."""
+"""The maximum number of cached results, which limits the cache while the node's state does not change."""
 
 
 RATES_LIFETIME = 1.8
 """Seconds for which query rates are reused."""
 
 MAX_ENTRIES = 12
-"""Entries of each log."""
+"""How many entries of each log are read."""
 
 MAX_CHANGES = 3
-"""Changes of each write that are read; of the others only the number is known."""
+"""How many changes of each write are read. The others are only counted."""
 
 LOG_DELAY = 0.3
-"""Seconds until the node has logged a change that it already answers with."""
+"""Seconds that the node may need to log a change after the change took effect in its answers."""
 
 
 class NodeReader:
-    """Thread-safe. All open pages share its results, which are read again when `read_at`, the time of the console's
-    state, has changed. The methods raise TrunklineError."""
+    """A thread-safe cache of reads from the node, shared by all open pages. The methods raise TrunklineError.
+
+    A result is read again when `read_at`, the time at which the feed read its state, has changed.
+    """
 
     def __init__(self, client: Client) -> None:
         self._client = client
@@ -71,8 +73,10 @@ class NodeReader:
     def statuses(
         self, read_at: float, shape: type[T], *, limit: int, order: str = "severity", **filters: Json
     ) -> StatusPage[T]:
-        """Some status rows of that type that match the filters of the API, at first those with problems. `skip` leaves
-        out so many."""
+        """Up to `limit` status rows of the type `shape` that match the API's `filters`; by default, problems first.
+
+        The filter `skip` leaves out that many rows at the beginning.
+        """
         read = partial(self._client.status_page, shape, limit=limit, order=order, **filters)
         return self._once(read_at, (shape, limit, order, *sorted(filters.items())), read)
 
@@ -133,7 +137,7 @@ def _rows_by_id(status: StatusRows) -> dict[DocumentId, ObjectStatus]:
 
 
 MAX_COUNTER_AGE = 60.0
-"""Seconds after which counters are too old for a present rate."""
+"""Seconds after which earlier counters are too old to compute a current rate from."""
 
 
 class Meter:
@@ -193,8 +197,10 @@ def _domain_queries(counters: Traffic) -> dict[tuple[str, str], int]:
 
 @dataclass(frozen=True, slots=True, eq=False)
 class RecentActivity:
-    """Changed answers in groups, and writes, the newest first. Compared by identity, so that results computed from them
-    can be cached."""
+    """The latest changes of answers, in groups, and the latest writes, both with the newest first.
+
+    Instances are compared by identity, so that results computed from them can be cached.
+    """
 
     switches: tuple[LoggedMoment, ...] = ()
     writes: tuple[HistoryEntry, ...] = ()
@@ -213,8 +219,8 @@ class RecentActivityReader:
     def read(self, read_at: float, revision: int) -> RecentActivity:
         """The latest entries for the state that was read at `read_at`, with that revision of the documents.
 
-        It reads a log only if its content can have changed, and returns the same object if it did not. Raises
-        TrunklineError.
+        A log is read only if its content can have changed. If nothing changed, the same object as before is returned.
+        Raises TrunklineError.
         """
         with self._lock:
             is_logged = time.time() - read_at >= LOG_DELAY

@@ -31,13 +31,13 @@ PATH = "/search"
 """URL of the results, with the parameter `text`."""
 
 MAX_LENGTH = 255
-"""Characters of the text: no name of a document is longer."""
+"""The maximum characters of the search text. No document has a longer name."""
 
 MAX_RESULTS = 20
 """Results that are returned, the best first."""
 
 TYPES: Mapping[str, type[ObjectStatus | ZoneStatus]] = {**STATUS_TYPES, "zone": ZoneStatus}
-"""Kinds with pages, in the order of equally good results."""
+"""The kinds that have pages. Equally good results are listed in this order."""
 
 SURROGATES = range(0xD800, 0xE000)
 """Code points that UTF-8 cannot encode."""
@@ -94,7 +94,7 @@ SCRIPT = """<script>
     document.body.classList.toggle("is-mac", /Mac|iPhone|iPad/.test(navigator.platform));
   })();
 </script>"""
-"""Enter before the results have arrived opens the first one as soon as they do."""
+"""If Enter is pressed before the results arrive, the script opens the first result as soon as they do."""
 
 
 def draw_search_button(t: Translator) -> None:
@@ -175,7 +175,10 @@ def matching_documents(reader: NodeReader, state: ConsoleState, text: str) -> li
 
 
 def _containing(reader: NodeReader, state: ConsoleState, kind: str, text: str) -> list[Match]:
-    """Some documents of a kind that contain the text. Names that begin with the text are among them."""
+    """Some documents of a kind that contain the text.
+
+    If there are too many for one request, a second request fetches the names that begin with the text.
+    """
     order = "" if kind == "zone" else "key"
     page = reader.statuses(state.read_at, TYPES[kind], limit=MAX_RESULTS, order=order, contains=text)
     rows = list(page.rows)
@@ -199,7 +202,7 @@ def _just_before(text: str) -> str:
 def find(
     t: Translator, state: ConsoleState, pages: Sequence[Page], text: str, documents: Iterable[Match] = ()
 ) -> list[Result]:
-    """The best results, with these documents among them. Without a text, the pages of the menu."""
+    """The best results among pages, lines and the given `documents`. Without a text, the pages of the menu."""
     text = text.strip().lower()
     offered = [page for page in pages if page.position is not None and page.is_useful(state)]
     matching = [page for page in offered if has_words(f"{page.title} {CHINESE.get(page.title, '')}", text)]

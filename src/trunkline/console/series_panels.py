@@ -25,27 +25,29 @@ from trunkline.results.series import DEFAULT_RANGE, RANGES, Day, Series, SeriesK
 from trunkline.results.traffic import rate_text
 
 REFRESH_INTERVAL = 60.0
-"""Seconds between two updates of a chart: the node adds to its numbers once a minute."""
+"""Seconds between two updates of a chart. The node adds new values once a minute."""
 
 LOADS_INTERVAL = 10.0
 """Seconds between two updates of the present queries of an address or a pool."""
 
 MAX_CURVES = 6
-"""Curves of a chart. With more lines, the last curve is the sum of the smaller ones."""
+"""The maximum number of curves in a chart. With more lines, the last curve is the sum of the smaller ones."""
 
 MAX_SERIES = 100
-"""Lines that are read."""
+"""The maximum number of lines that are read for a chart."""
 
 MAX_EVENTS = 200
-"""Entries of the log that are read."""
+"""The maximum number of log entries that are read for a chart."""
 
 COUNTING_TOLERANCE = 0.02
-"""The share by which the sum of a name's lines may differ from its total, because they are read one after the other."""
+"""The share by which an access domain's total may exceed the sum of its lines, as they are not read at one instant."""
 
 
 class RangedChart:
-    """Draws its buttons into `head`, and itself into the current element. `read` returns the chart of a range, or
-    nothing if there is no data."""
+    """A chart with buttons for its time range. The buttons are drawn into `head`, the chart into the current element.
+
+    `read` returns the chart of a range, or empty markup if there is no data.
+    """
 
     def __init__(self, ctx: PageContext, head: ui.element, read: Callable[[str], Markup], empty_text: str = "") -> None:
         self._ctx = ctx
@@ -201,7 +203,10 @@ def line_curves(all_series: Sequence[Series], t: Translator) -> list[Curve]:
 
 
 def name_curves(all_series: Sequence[Series], t: Translator) -> list[Curve]:
-    """The lines of one access domain, and what its total has beyond them: the node keeps only the busiest lines."""
+    """The curves of one access domain's lines, and one for the rest of its total.
+
+    There can be a rest because the node keeps only the busiest lines.
+    """
     lines = [series for series in all_series if series.kind is SeriesKind.ACCESS_DOMAIN_LINE_QUERIES]
     totals = [series.values for series in all_series if series.kind is SeriesKind.ACCESS_DOMAIN_QUERIES]
     curves = line_curves(lines, t)
@@ -240,7 +245,7 @@ def failures(log: Iterable[LoggedStatus], t: Translator) -> list[Mark]:
 
 
 def changes(log: Iterable[LoggedSwitch], t: Translator) -> list[Mark]:
-    """The changed answers of an access domain, without its first ones."""
+    """Marks for the changed answers of an access domain. The first answer on a line does not count as a change."""
     return [
         Mark(row.at, f"{t.line(row.line)}: {shorten_list(row.before)} → {shorten_list(row.after) or '–'}")
         for row in log

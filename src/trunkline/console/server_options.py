@@ -1,4 +1,4 @@
-"""The section Nodes of the page Settings: a form with a field for each in the schema of the document."""
+"""The section Nodes of the page Settings: a form with an input for each field in the schema of the settings."""
 
 from __future__ import annotations
 
@@ -91,7 +91,7 @@ class _Form:
         return text_input
 
     def _choices(self, path: str, schema: Schema, value: Json) -> dict[Json, str] | None:
-        """Value → label; None if the value is typed."""
+        """The choices of a select, as value → label; None if the field has a text input."""
         if schema.type == "boolean":
             return {True: self._t("On"), False: self._t("Off")}
         if schema.enum:
@@ -112,7 +112,7 @@ def _position(path: str) -> int:
 
 
 def _panel(path: str) -> str:
-    """The key of its panel in GROUPS: usually the section of the document, which is empty for top-level fields."""
+    """The key in GROUPS of a field's panel: usually the field's section, which is empty for top-level fields."""
     return path if path in GROUPS else path.rpartition(".")[0]
 
 

@@ -1,6 +1,6 @@
 """What happened, newest first: reads several logs of the node as one, and searches what the console shows of them.
 
-The node has reasons and lines as codes. So the search compares the texts that are made of them here, in all languages.
+The node's logs have only codes for reasons and lines. So the search looks at the rendered texts, in all languages.
 """
 
 from __future__ import annotations
@@ -29,10 +29,10 @@ FIRST_BATCH_SIZE = 30
 MAX_BATCH_SIZE = 240
 
 MAX_LISTED = 50
-"""Documents of a write that are read; of the others only the number is shown."""
+"""How many documents of a write are read. The others are only counted."""
 
 MAX_DELIVERY_DELAY = 2 * 3600
-"""Seconds after an alert in which the results of its delivery are looked for."""
+"""The results of an alert's delivery are looked for up to this many seconds after the alert."""
 
 _NOT_TEXT = re.compile(r"<i .*?</i>|<[^>]*>")
 """Icons and tags."""
@@ -50,7 +50,10 @@ class Query:
 
 @dataclass(frozen=True, slots=True)
 class Entry:
-    """`number` is unique in its log; in the history it is the revision. `undone` are the kinds that an undo changes."""
+    """An entry of a log. `number` is unique in its log; in the history it is the revision.
+
+    `undone` are the kinds of documents that undoing the entry would change.
+    """
 
     log: str
     number: int
@@ -62,7 +65,8 @@ class Entry:
 def read_timeline(
     client: Client, t: Translator, query: Query, limit: int, is_wanted: Callable[[], bool] = lambda: True
 ) -> list[tuple[Entry, Markup]]:
-    """The newest entries that match, each as it is shown. Stops early if no longer wanted. Raises TrunklineError."""
+    """The newest entries that match, each with its markup. Stops early once `is_wanted` returns False. Raises
+    TrunklineError."""
     logs = {"alerts": _alerts, "switches": _answers, "standings": _health, "writes": _writes}
     entries = merge(*(logs[log](client, query) for log in query.logs), key=lambda entry: entry.at, reverse=True)
     other_languages = [replace(t, language=language) for language in LANGUAGES if language != t.language]
@@ -107,7 +111,8 @@ def _batches(read: Callable[..., Sequence[T]], query: Query) -> Iterator[Sequenc
 
 
 def _alerts(client: Client, query: Query) -> Iterator[Entry]:
-    """The alerts. Among other logs, the alert of an address stands for those of its pools, as it does in messages."""
+    """The alerts. When several logs are shown, an address's alert also stands for the alerts of its pools, as it does
+    in notifications."""
     is_only_log = len(query.logs) == 1
     for alerts in _batches(partial(client.log, LoggedAlert), query):
         deliveries = _deliveries(client, alerts)
@@ -142,7 +147,7 @@ def _health(client: Client, query: Query) -> Iterator[Entry]:
 
 
 def _writes(client: Client, query: Query) -> Iterator[Entry]:
-    """The writes. If one has more documents than are listed, a search lists those with the text in their name."""
+    """The writes. If a write has too many documents to list, a search lists the documents whose name has the text."""
     read = partial(client.history, changes=MAX_LISTED)
     text = query.text.strip()
     for writes in _batches(read, query):

@@ -10,7 +10,7 @@ from trunkline.console.parts.widgets import Text
 from trunkline.results.traffic import Load, Loads, rate_text
 
 MAX_ROWS = 12
-"""Addresses that are listed, and pools."""
+"""How many addresses are listed, and how many pools."""
 
 
 def draw_changed_loads(t: Translator, loads: Loads) -> None:

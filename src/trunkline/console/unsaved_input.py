@@ -40,15 +40,15 @@ LOST_INPUT = """<script>
 """Sends input again after a lost connection. Without this, a form would save an outdated value, and a button that waits
 for a typed name would never be enabled.
 
-Only new values of fields are sent again: twice has the same effect as once, unlike with a click. They are queued as
-soon as the connection ends, so they arrive before all later clicks."""
+Only new values of fields are sent again, because repeating a value is harmless and repeating a click is not. The values
+are queued as soon as the connection ends, so they arrive before all later clicks."""
 
 FORGET = "forgetInput();"
-"""JavaScript to run before a page is left without a question."""
+"""JavaScript that lets the page be left without the prompt about unsaved input."""
 
 
 def leave_page(path: str | None = None) -> None:
-    """Goes to another page, or reloads this one, without a question: the input was saved, or discarded on purpose."""
+    """Goes to another page, or reloads this one, without the prompt: the input was saved, or discarded on purpose."""
     ui.run_javascript(FORGET)
     if path is None:
         ui.navigate.reload()

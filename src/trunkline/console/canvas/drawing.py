@@ -20,20 +20,20 @@ UNIT = 100
 pixels."""
 
 MAX_ROWS_ABOVE = 2
-"""A short column begins at most so many rows below the top, however long the others are."""
+"""A short column begins at most this many rows below the top, however long the other columns are."""
 
 CURVE_STATES = ("ok", "unmonitored", "partly", "forced", "drained", "unknown", "off", "down")
 """States of curves. Later ones are drawn on top."""
 
 CACHED_CARDS = 256
-"""Cached cards: many users see the same ones."""
+"""The size of the cache of card markup. Many users see the same cards."""
 
 Heights = dict[DocumentId, float]
 OnSelect = Callable[[DocumentId], None]
 OnDrop = Callable[[DocumentId, DocumentId], None]
 
 MOVABLE = ("pool", "address")
-"""Kinds of cards that can be dragged onto another one of their column."""
+"""Kinds of cards that can be dragged onto another card in the same column."""
 
 EMIT_CARD_NAME = "(event) => { const card = event.target.closest('[data-name]'); if (card) emit(card.dataset.name); }"
 """Sends the name of the card on which an event happened."""
@@ -48,7 +48,7 @@ class Drawing:
     def __init__(
         self, t: Translator, titles: Sequence[str], on_select: OnSelect, on_drop: OnDrop | None = None
     ) -> None:
-        """`titles` are those of the columns. Without `on_drop`, cards cannot be dragged."""
+        """`titles` are the column titles. Without `on_drop`, cards cannot be dragged."""
         self._columns: list[_Column] = []
         self._curves: list[MarkupElement] = []
         self._graph = Graph((), ())
@@ -83,7 +83,7 @@ class Drawing:
                 button.highlight(is_selected=card == id, is_on_path=card in path)
 
     def _show_curves(self) -> None:
-        """Draws one path for each state. The style sheet also dashes them, so that colour is not needed."""
+        """Draws one SVG path for each state. Each has its own dash pattern, so states differ in more than colour."""
         for svg, paths in zip(self._curves, _curves(self._graph, self._path), strict=False):
             svg.props(f'viewBox="0 0 {UNIT} {_rows(self._graph) * UNIT}"').show(paths)
 
@@ -113,7 +113,10 @@ class _Column:
             self._list.on("drop", self._on_drop_event, js_handler=EMIT_CARD_NAME)
 
     def show(self, cards: Sequence[Card]) -> list[str]:
-        """Returns the changes, for screen readers. A card keeps its element, so that no click on it is lost."""
+        """Shows the cards and returns the changes as texts for screen readers.
+
+        A card keeps its element, so that no click on it is lost.
+        """
         self._rows.show({card.id: card for card in cards})
         self.cards = {card.id: self.cards[card.id] for card in cards}
         changes = [self.cards[card.id].show_card(card) for card in cards]
@@ -157,7 +160,7 @@ class _Button(MarkupElement):
         if (before.state, before.facts) == (card.state, card.facts):
             return ""
         self._changes += 1
-        # Two classes take turns, because only a new class starts the animation again.
+        # Two classes alternate, because only a new class restarts the animation.
         self.classes(replace=f"card edge-{card.state.code} updated-{self._changes % 2}")
         return f"{card.title}: {self._t(card.state.label)}, {_facts(card)}"
 
@@ -176,7 +179,7 @@ def _curves(graph: Graph, path: frozenset[DocumentId]) -> tuple[Markup, ...]:
 
 
 def _curve_paths(edges: Sequence[Edge], starts: Heights, ends: Heights, path: frozenset[DocumentId]) -> Markup:
-    """The SVG paths between the cards of two columns, with one more for the curves between highlighted cards."""
+    """The SVG paths between two columns: one for each state, and one for the curves between highlighted cards."""
     paths = dict.fromkeys((*CURVE_STATES, "path"), "")
     for edge in edges:
         if edge.start in starts and edge.end in ends:

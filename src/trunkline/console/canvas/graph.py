@@ -21,7 +21,7 @@ from trunkline.results.status import AddressStatus, DomainStatus, LineStatus, Mo
 
 @dataclass(frozen=True, slots=True)
 class Card:
-    """A document, or a line (a group of clients) with its answer; its kind is `line` then.
+    """A document, or a line (a group of clients) with its answer. The ID of a line's card has the kind `line`.
 
     `facts` are short texts shown in a row, `reason` is the node's reason, `drafted` means that the draft changes the
     document. `failover` says how long a failover of an access domain takes.

@@ -1,4 +1,4 @@
-"""The buttons for a document: immediate actions, overrides of an address, and those that open forms."""
+"""The buttons for a document: immediate actions, overrides of an address, and buttons that open forms."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ Forced = Literal["up", "down", "drain"]
 
 
 MAX_USERS = 20
-"""Documents that are listed; of the others only the number is shown."""
+"""How many of the documents that refer to a document are listed. The others are only counted."""
 
 OVERRIDE_HOURS = (0, 1, 4, 24, 168)
 """The durations that are offered; 0 means until the override is removed."""
@@ -248,7 +248,7 @@ def _override_texts(t: Translator, name: str, state: Forced) -> tuple[str, str, 
 
 
 def _draw_override(t: Translator, name: str, state: Forced, meaning: str, fields: Fields) -> Callable[[], Override]:
-    """Returns the function that reads the inputs, and raises DocumentError."""
+    """Draws the inputs of an override. Returns a function that reads them; that function raises DocumentError."""
     Text("p", meaning)
     reason = fields.text("reason", t("Reason (visible to all users)")).props("autofocus")
     durations = {hours: t("{hours} h", hours=hours) if hours else t("until it is removed") for hours in OVERRIDE_HOURS}
@@ -295,7 +295,10 @@ async def put_back(ctx: PageContext, name: str) -> None:
 
 
 def draw_drain_buttons(ctx: PageContext, name: str) -> Callable[[ObjectStatus], None]:
-    """The cell of an address in a list, with the button that drains it or puts it back. Returns its update."""
+    """Draws the table cell with the buttons that drain an address and put it back.
+
+    Returns a function that updates the cell from the address's status.
+    """
     t = ctx.t
     with ui.element("td"):
         drain_button = row_button(t("Drain {name}", name=name), partial(override_address, ctx, name), t("Drain …"))

@@ -11,7 +11,10 @@ from trunkline.results.answers import AnswerChange
 
 
 def flow_chart(t: Translator, changes: Sequence[AnswerChange]) -> Markup:
-    """Three columns of labels with curves between them. The changes may have names in place of codes and endpoints."""
+    """Three columns of labels with curves between them.
+
+    `changes` may have display names in place of line codes and endpoints.
+    """
     no_records = (t("no records"),)
     before = [change.before or no_records for change in changes]
     after = [change.after or no_records for change in changes]

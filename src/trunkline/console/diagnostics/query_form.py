@@ -66,7 +66,7 @@ class QueryForm:
 
 
 class Inquiry(RefreshTask):
-    """Asks the node on request and after each of its changes. If it refuses, the reason is shown here."""
+    """Queries the node on request and whenever its state changes. If the node refuses, the reason is shown."""
 
     def __init__(self, ctx: PageContext, ask: Callable[[], Awaitable[None]]) -> None:
         super().__init__(ask)
@@ -106,7 +106,10 @@ async def read_names(ctx: PageContext, access_domains: Iterable[str]) -> Console
 
 
 def names_by_endpoint(state: ConsoleState, name: str = "", type: str = "A") -> Mapping[str, str]:
-    """Endpoint → name of its address. Of several such addresses, the access domain's own are named if it has any."""
+    """Endpoint → name of its address.
+
+    If several addresses share an endpoint, the addresses of the access domain `name`/`type` are preferred.
+    """
     pools = members(state.documents.get(DocumentId("access_domain", f"{name}/{type}")))
     used = {address.key for pool in pools for address in members(state.documents.get(pool))}
     addresses_by_endpoint: defaultdict[str, list[str]] = defaultdict(list)

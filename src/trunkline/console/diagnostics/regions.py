@@ -51,12 +51,12 @@ BATCH_SIZE = 100
 """Lines per request. The page is updated after each."""
 
 MAX_NAMED_LINES = 4
-"""Lines of a group that are listed by name; of more only the number is shown."""
+"""How many lines of a group are listed by name. If there are more, only their number is shown."""
 
 NOERROR = "NOERROR"
 
 COLOR_COUNT = 8
-"""Colours in the style sheet. They repeat; letters do not."""
+"""The number of answer colours in the style sheet. With more answers the colours repeat, but the letters do not."""
 
 
 class RegionGrid:
@@ -141,7 +141,7 @@ class RegionGrid:
         self._cells.append(show)
 
     def _group_cells(self, group: tuple[str, Sequence[str]]) -> tuple[Cell, Cell]:
-        """One answer if the whole group gets the same, else the lines of each answer."""
+        """The row of a group: its title, and each distinct answer with the lines that get it."""
         title, lines = group
         names_by_answer: defaultdict[str, list[str]] = defaultdict(list)
         parts: list[Markup] = []
@@ -157,8 +157,13 @@ class RegionGrid:
 
 @dataclass(frozen=True, slots=True)
 class RegionLayout:
-    """`areas` are the rows of the grid: area → province → its line for each of the `carriers`, None if that has no
-    networks. `groups` are all other lines, by title. The carrier `region` is for all other networks of a province."""
+    """Which lines the view shows, and where.
+
+    `areas` are the rows of the grid: area → province → one line for each of the `carriers`, or None for a line without
+    networks. The pseudo-carrier `region` stands for all other networks of a province.
+
+    `groups` are all other lines, by title.
+    """
 
     carriers: tuple[str, ...]
     areas: Mapping[str, Mapping[str, tuple[str | None, ...]]]
@@ -172,7 +177,7 @@ class RegionLayout:
 
 
 def region_layout(t: Translator, with_networks: Collection[str]) -> RegionLayout:
-    """The layout for the lines that have networks; carriers and groups without any are left out."""
+    """The layout for the lines that have networks. Carriers and groups without such lines are left out."""
     children: defaultdict[str | None, list[str]] = defaultdict(list)
     for line in t.lines.values():
         children[line.parent].append(line.code)
@@ -255,8 +260,10 @@ class AnswerLetters:
 
 
 def legend(t: Translator, letters: AnswerLetters, answers: Iterable[str], names: Mapping[str, str]) -> Iterator[Markup]:
-    """Items with letter, answer, names of the addresses, and number of lines. `answers` has one for each line; `names`
-    is endpoint → name of the address."""
+    """The items of the legend, each with letter, answer, names of the addresses, and number of lines.
+
+    `answers` has one answer for each line; `names` is endpoint → name of the address.
+    """
     for answer, count in Counter(answers).most_common():
         name = ", ".join(names[endpoint] for endpoint in answer.split(", ") if endpoint in names)
         texts = span(answer or t("no records"), "answer"), span(name, "quiet") if name else ""

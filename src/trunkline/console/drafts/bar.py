@@ -49,7 +49,7 @@ class DraftStatus:
 
 
 class DraftBar:
-    """The bar is hidden while it has nothing to say. `classes` are added to its element."""
+    """The bar is hidden while it has no text to show. `classes` are CSS classes for its element."""
 
     def __init__(self, t: Translator, actions: DraftActions, classes: str = "") -> None:
         self._actions = actions

@@ -22,7 +22,10 @@ Work = Callable[[], Awaitable[bool | None]]
 
 @dataclass(frozen=True, slots=True)
 class Selection:
-    """`count` access domains: those that match the `filters` and are among the `keys`, if any, but not in `without`."""
+    """A selection of `count` access domains.
+
+    They match the `filters`, are listed in `keys` (unless that is None), and are not listed in `without`.
+    """
 
     count: int
     keys: Sequence[str] | None = None
@@ -33,7 +36,7 @@ class Selection:
 async def review_edit(ctx: PageContext, selection: Selection, **changes: Json) -> bool | None:
     """Shows a preview, and writes the changes if the user agrees; returns None otherwise. Raises TrunklineError.
 
-    It changes the access domains in the preview, even if others match the filters by then.
+    Only the access domains in the preview are changed, even if others match the filters by the time of the write.
     """
     target = {"keys": selection.keys, "without": selection.without}
     plan = await ctx.call(ctx.client.plan_edit, target | changes, **selection.filters)
@@ -75,7 +78,7 @@ async def replace_pool(ctx: PageContext, selection: Selection, old: str) -> bool
 
 
 async def delete_used_pool(ctx: PageContext, name: str, users: int) -> bool | None:
-    """Asks what takes the place of a pool in the access domains that use it. Returns whether it was deleted."""
+    """Asks which pool replaces this pool in the access domains that use it. Returns whether the pool was deleted."""
     t = ctx.t
 
     def draw(fields: Fields) -> Work:
@@ -108,7 +111,7 @@ def _pool_input(ctx: PageContext, fields: Fields, path: str, label: str, value: 
 
 
 def names_of(ctx: PageContext, shape: type[Json]) -> Callable[[str], Awaitable[Sequence[str]]]:
-    """A function that finds the names that contain a text, in the status list of this type."""
+    """A function that searches the status list of type `shape` for names that contain a text."""
 
     async def find(typed: str) -> Sequence[str]:
         page = await ctx.statuses(shape, MAX_OFFERED_NAMES, order="", contains=typed)

@@ -19,7 +19,9 @@ from trunkline.documents.reading.read import read_document
 T = TypeVar("T")
 
 REFERENCES = {"access_domain": ("pools", "pool"), "pool": ("addresses", "address"), "address": ("monitors", "monitor")}
-"""Kind → field with the references, and name of the reference's field, which is also the kind of the members."""
+"""Kind → (the field that lists its references, the kind of its members).
+
+In each reference, the field with the member's name is called like the member's kind."""
 
 USER_KINDS = {member: kind for kind, (_, member) in REFERENCES.items()}
 """Kind → kind of the documents that refer to it."""
@@ -38,7 +40,7 @@ class Change:
         return changed_fields(values_of(self.before), values_of(self.after))
 
     def values_on(self, current: Document | None) -> dict[str, Json]:
-        """The content of another version of the document, with the changed fields taken from this change."""
+        """The content of `current`, another version of the document, with this change's fields applied on top."""
         fields = self.fields
         base = values_of(current or self.after)
         unchanged = {name: value for name, value in base.items() if name not in fields}
@@ -84,7 +86,7 @@ class Draft:
         return replace(state, documents={**state.documents, **drafted})
 
     def conflicts(self, state: ConsoleState) -> dict[DocumentId, tuple[str, ...]]:
-        """Documents of the draft that others changed since, with the fields; no fields if they deleted the document."""
+        """Document → the fields that other users changed since it was drafted; empty if they deleted the document."""
         conflicts: dict[DocumentId, tuple[str, ...]] = {}
         for id, change in self.changes.items():
             current = state.documents.get(id)
@@ -117,7 +119,7 @@ class Draft:
 
     @classmethod
     def from_json(cls, saved: Json | None) -> Draft:
-        """The draft that `to_json` returned, without documents that are not valid: their page must still open."""
+        """Reads the result of `to_json`. Invalid documents are skipped, so that their page still opens."""
         draft = cls()
         for kind, _, before, after in saved or ():
             with suppress(ValueError):
@@ -126,7 +128,7 @@ class Draft:
         return draft
 
     def used(self) -> list[DocumentId]:
-        """The changed documents, and those that they refer to."""
+        """The changed documents, and the documents that they refer to."""
         return [used for id, change in self.changes.items() for used in (id, *members(change.after))]
 
     def documents(self) -> list[Document]:
@@ -183,6 +185,6 @@ def move_onto(order: Sequence[T], name: T, onto: T) -> list[T]:
 
 
 def move_by(order: Sequence[T], name: T, steps: int) -> list[T]:
-    """Moves `name` by so many steps, but not beyond the ends."""
+    """Moves `name` by `steps` positions, but not beyond the ends."""
     index = min(max(order.index(name) + steps, 0), len(order) - 1)
     return move_onto(order, name, order[index])

@@ -28,8 +28,10 @@ Update = Callable[[ConsoleState], None]
 
 
 class DraftSession:
-    """The draft of the page about the document `id`, with the bar that it draws. `redraw` is called when the draft or
-    the node's state changes. Errors are shown to the user."""
+    """The draft of the page that shows the document `id`. It draws the draft bar, and shows errors to the user.
+
+    `redraw` is called when the draft or the node's state changes.
+    """
 
     def __init__(self, ctx: PageContext, id: DocumentId, redraw: Callable[[], None]) -> None:
         self.ctx = ctx
@@ -80,7 +82,7 @@ class DraftSession:
         self.replace_draft(self.draft.with_document(self.state, document))
 
     def lists_with(self, domain: DocumentId, member: DocumentId) -> list[Document]:
-        """The documents that refer to the member, among an access domain and its pools."""
+        """The documents that refer to `member`. Only the access domain `domain` and its pools are searched."""
         owners = map(self.document, [domain, *members(self.document(domain))])
         return [owner for owner in owners if owner and member in members(owner)]
 
@@ -97,7 +99,7 @@ class DraftSession:
         self._show_draft(draft)
 
     def offer_undo(self, applied: ApplyResult) -> None:
-        """Offers to undo a write that was made apart from the draft, unless the bar has a draft to show."""
+        """Offers to undo a write that bypassed the draft, unless the bar is needed to show a draft."""
         if not self.draft.changes:
             self.replace_draft(self.draft, applied)
             self._bar.focus()
@@ -124,7 +126,8 @@ class DraftSession:
     async def _run(self, name: str, operation: Callable[[], Awaitable[object]]) -> None:
         """Runs operations with dialogs, one after the other. A second click on the same button has no effect.
 
-        Another operation waits instead of being dropped: the page shows the result of a write before the write ends.
+        A different operation waits instead of being dropped, because the page shows the result of a write before the
+        operation has ended, so the user may already click the next button.
         """
         if name in self._pending:
             return
@@ -194,7 +197,7 @@ class DraftSession:
 
 
 MAX_ATTEMPTS = 5
-"""Attempts to write while others write other documents all the time."""
+"""How often a write is attempted if it conflicts with writes of other documents."""
 
 
 def _has_changes(result: ApplyResult) -> bool:
@@ -202,8 +205,8 @@ def _has_changes(result: ApplyResult) -> bool:
 
 
 async def apply_draft(ctx: PageContext, draft: Draft, state: ConsoleState, reason: str) -> ApplyResult:
-    """Writes the draft. Only changes of the same documents by others are a conflict; after any other write it tries
-    again."""
+    """Writes the draft. Raises Conflict if other users changed the same documents; tries again if they changed only
+    other documents."""
     for _ in range(MAX_ATTEMPTS):
         if draft.conflicts(state):
             break

@@ -22,8 +22,10 @@ _open_drafts: defaultdict[tuple[str, str], set[StoredDraft]] = defaultdict(set)
 
 
 class StoredDraft:
-    """The draft of the page at `path`. `changed` is called when another tab changes it, with None when it is
-    deleted."""
+    """The stored draft of the page at `path`.
+
+    `changed` is called with the new draft when another tab changes it, or with None when another tab deletes it.
+    """
 
     def __init__(self, ctx: PageContext, path: str, changed: Callable[[Json | None], None]) -> None:
         self._store = browser_storage()

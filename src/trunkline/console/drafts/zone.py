@@ -12,7 +12,7 @@ from trunkline.documents.zones.zone import RecordSet, Zone
 from trunkline.errors import DocumentError, Problem
 
 SIGNED = "yes"
-"""The field `dnssec` of a zone that is to be signed; otherwise it is empty."""
+"""The value of the field `dnssec` if the zone is to be signed. Otherwise the field is empty."""
 
 _RECORD_FIELD = re.compile(r"records\.(?P<index>\d+)(?:\.(?P<field>\w+))?")
 
@@ -68,7 +68,7 @@ class RecordRow:
 
 @dataclass(frozen=True, slots=True)
 class ZoneDraft:
-    """`zone` is the node's at `revision`; `fields` are the inputs for the zone itself."""
+    """`zone` is the node's version of the zone at `revision`. `fields` are the inputs for the zone's own settings."""
 
     zone: Zone
     revision: int
@@ -124,15 +124,20 @@ class ZoneDraft:
         return replace(self, rows=(RecordRow(number, None, typed), *self.rows)), number
 
     def with_related_rows(self, number: int) -> ZoneDraft:
-        """This draft with only the rows that a row could conflict with: those of its name, and all name servers.
-        Checking a zone of many thousand records after each row would take too long."""
+        """This draft with only the rows that could conflict with row `number`: rows of the same name, and NS rows.
+
+        Checking a whole zone of many thousand records after each edit would take too long.
+        """
         name = absolute(self.row(number).shown.name, self.name)
         rows = (row for row in self.rows if row.shown.type == "NS" or absolute(row.shown.name, self.name) == name)
         return replace(self, rows=tuple(rows))
 
     def with_imported(self, zone: Zone, *, is_whole: bool) -> ZoneDraft:
-        """This draft with the record sets of `zone` in place of those with the same name and type. If the zone
-        `is_whole`, all others are deleted. Rows with the same meaning keep their text, changed rows their position."""
+        """This draft with the record sets of `zone` replacing the record sets of the same name and type.
+
+        With `is_whole`, all other record sets are deleted. A row whose meaning does not change keeps its text, and a
+        changed row keeps its position.
+        """
 
         def key(typed: RecordInput) -> tuple[str, str]:
             return absolute(typed.name.strip(), self.name), typed.type.strip().upper()
@@ -173,7 +178,8 @@ class ZoneDraft:
         return {"fields": fields, "rows": rows} if fields or rows else None
 
     def with_saved_changes(self, saved: Json | None) -> tuple[ZoneDraft, tuple[str, ...]]:
-        """This draft with saved changes, and the names of the record sets and fields that others changed since."""
+        """This draft with the saved changes applied, and the conflicts: the names of the record sets and fields that
+        other users changed meanwhile."""
         if not saved:
             return self, ()
         draft = self
@@ -269,7 +275,7 @@ def relative(name: str, zone: str) -> str:
     tail = f"{zone.lower()}."
     if lowered == tail:
         return "@"
-    return name[: -len(tail) - 1] if lowered.endswith(f".{tail}") else name
+    return name[: -len(f".{tail}")] if lowered.endswith(f".{tail}") else name
 
 
 def absolute(name: str, zone: str) -> str:

@@ -38,11 +38,11 @@ class Controls:
             self._more.props("open")
 
     async def finish(self) -> bool:
-        """Takes text that is typed but not entered yet. Returns False if the user has to decide what it means."""
+        """Adds text that is typed but not entered yet. Returns False if the user has to decide what it means."""
         return self._members is None or await self._members.finish()
 
     def draw(self) -> None:
-        """Draws all inputs again: for other content, and because each protocol has other fields."""
+        """Draws all inputs again. Needed after the content was replaced, and when a new protocol has other fields."""
         self._body.clear()
         self._drawn: list[tuple[Field, ui.element]] = []
         layout = LAYOUTS[self._kind]

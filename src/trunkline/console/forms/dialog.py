@@ -29,7 +29,7 @@ from trunkline.results.documents import ApplyResult, Plan
 
 
 async def open_form(ctx: PageContext, kind: str, key: str | None) -> str | None:
-    """Opens the form of an access domain, pool, address or monitor; `key` None: of a new one.
+    """Opens the form of an access domain, pool, address or monitor. If `key` is None, the form creates a new one.
 
     Returns the key after the change was applied, or None if the user cancelled. Raises TrunklineError.
     """
@@ -51,10 +51,10 @@ class SavedForm:
 
 
 class FormDialog:
-    """A dialog for a document; `key` None creates one, with `defaults`.
+    """The form dialog of a document. If `key` is None, it creates a new document, starting from `defaults`.
 
     `draft` has other changes that are not written yet. `to_draft` is the label of a button that returns the change
-    without writing it. With `can_apply` the form can write it.
+    without writing it. With `can_apply`, the form can also write the change itself.
     """
 
     def __init__(
@@ -108,7 +108,7 @@ class FormDialog:
         return saved
 
     def _close(self, saved: SavedForm | None = None) -> None:
-        """Ends the dialog on purpose: the input is no longer needed."""
+        """Closes the dialog after a save or a cancel, and deletes the stored input."""
         self._stored_input.save(None)
         self._dialog.submit(saved)
 
@@ -146,7 +146,7 @@ class FormDialog:
         return self._related.created_for(references(self._kind, self._values), self._draft)
 
     async def _create(self, kind: str) -> str | None:
-        """Asks for a new document that this one refers to. It is written together with this one."""
+        """Opens the form of a new document for this form to refer to. Both documents are written together."""
         defaults = self._related.defaults(kind, self._values)
         draft = self._related.draft
         form = FormDialog(self._ctx, self._state, kind, None, draft, self._t("Add"), defaults, can_apply=False)
@@ -217,7 +217,7 @@ class FormDialog:
             self._close(SavedForm(saved.key, saved.changes, applied))
 
     async def _combine(self, saved: SavedForm) -> None:
-        """Shows the version of other users, with the fields that were changed in this form."""
+        """After a conflict: shows the other users' version, with the changes of this form applied on top."""
         change = Change(self._original, self._document())
         id = DocumentId(self._kind, saved.key)
         self._state = await self._ctx.read_documents([id, *saved.changes.used()])
@@ -234,7 +234,7 @@ PREVIEW_DELAY = 0.5
 
 
 class Preview:
-    """`plan` asks the node for the effects of the form; None if the form has errors."""
+    """The effects of a form. `plan` asks the node for them, and returns None if the form has errors."""
 
     def __init__(self, t: Translator, plan: Callable[[], Awaitable[Plan | None]]) -> None:
         self._t = t

@@ -15,14 +15,16 @@ from trunkline.documents.kinds import SECTION_OF
 from trunkline.documents.reading.read import read_data
 
 Inputs = Callable[[Fields, D], Callable[[], Json]]
-"""Draws the inputs for a document; a new one has only the defaults. Returns a function that reads them."""
+"""Draws the inputs for a document, and returns a function that reads them. A new document has only default values."""
 
 
 async def edit_document(
     ctx: PageContext, model: type[D], name: str, new: str, inputs: Inputs[D], action: str = "", classes: str = ""
 ) -> Document | None:
-    """Opens the form for the document of that name, or with the title `new` if the name is empty. Returns the document
-    that was saved, None if the user cancelled."""
+    """Opens the form for the named document. If `name` is empty, opens a form with the title `new` for a new document.
+
+    Returns the document that was saved, or None if the user cancelled.
+    """
     t = ctx.t
     fetched = await ctx.get(model, name) if name else Fetched(cast(D, model.model_construct(name="")), 0)
 

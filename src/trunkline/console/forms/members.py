@@ -76,7 +76,7 @@ class MemberTable:
         self._message.set_text(text or "")
 
     def show_applicable_columns(self) -> None:
-        """Call it after a change of the policy: it decides whether there are lines and weights."""
+        """Call it after a change of the policy, which decides whether the columns for lines and weights are shown."""
         columns = self._applicable_columns()
         if columns != self._columns:
             self._columns = columns
@@ -186,7 +186,8 @@ class MemberTable:
             self._redraw()
 
     def _defaults(self) -> dict[str, Json]:
-        """The first member on the default line answers everyone until there are others."""
+        """The initial fields of a new reference. It gets the line `default` if no other reference has that line yet, so
+        that all clients get an answer."""
         if self._kind == "monitor":
             return {}
         has_default = any("default" in reference.get("lines", ()) for reference in self._references)
@@ -237,8 +238,10 @@ class LineNames:
         self._codes = {name.casefold(): code for code, line in t.lines.items() for name in (line.name, line.zh, code)}
 
     def options(self, typed: str) -> list[Option]:
-        """The lines with these words in their names or code. An exact match comes first, then names that begin with the
-        text, then the large carriers, then wider lines."""
+        """The lines whose names or code contain the typed words.
+
+        An exact match comes first, then names that begin with the text, then the large carriers, then wider lines.
+        """
         t = self._t
         exact = self.code(typed)
         options = [

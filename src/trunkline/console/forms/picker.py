@@ -1,4 +1,4 @@
-"""An input that adds one of the suggestions for its text to a list (the ARIA pattern for comboboxes)."""
+"""An input with suggestions; the chosen suggestion is added to a list. It follows the ARIA pattern for comboboxes."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ ON_OPTION_CLICK = """(event) => {
   const option = event.target.closest("[role=option]"), input = event.currentTarget.parentElement.firstElementChild;
   if (option) { emit("enter", input.value, option.dataset.value); input.value = ""; }
 }"""
-"""The input keeps the keyboard focus."""
+"""Sends the clicked option. The input keeps the keyboard focus."""
 
 
 class Option(NamedTuple):
@@ -162,7 +162,7 @@ class Picker:
             return {text: for_whole}
         by_item = {item: await self._suggest(item) for item in items}
         best_values = [options[0].value for options in by_item.values() if options]
-        # The whole text "web1, web10" matches web10. It is still a list, or web1 would be lost.
+        # The whole text "web1, web10" matches web10. Treat it as a list anyway, or web1 would be lost.
         if not for_whole or for_whole[0].value in best_values:
             return by_item
         return {text: for_whole}

@@ -1,4 +1,4 @@
-"""Documents that a form can refer to, those that were created in it, and how long a failover takes with them."""
+"""The documents that a form can refer to or has created, and how long a failover takes with them."""
 
 from __future__ import annotations
 
@@ -29,16 +29,18 @@ MAX_SUGGESTIONS = 50
 
 
 class RelatedDocuments:
-    """The documents that a form knows: those read from the node, those of a draft, and new ones, which are written
-    together with the form."""
+    """The documents that a form knows. They come from the node or from a draft, or were created in the form and are
+    written together with it."""
 
     def __init__(self, state: ConsoleState, draft: Draft) -> None:
         self._state = state
         self.draft = draft
 
     async def options(self, ctx: PageContext, kind: str, typed: str, owner: Values) -> list[Option]:
-        """Documents with the typed words, the best first, including unwritten ones. An endpoint that no address has is
-        offered as a new address in `owner`."""
+        """Suggests documents that contain the typed words, the best first, including unwritten documents.
+
+        A typed endpoint that no address has yet is offered as a new address in `owner`.
+        """
         if typed:
             await self.read_entered(ctx, kind, typed)
         longest_word = max(words_of(typed), key=len, default="")
@@ -57,7 +59,7 @@ class RelatedDocuments:
             return [new, *options]
         if owner.get("type") != "domain":
             return options
-        return [*options, new._replace(is_exact=not options)]  # half of a domain name is a domain name too
+        return [*options, new._replace(is_exact=not options)]  # a half-typed domain name is a valid name too
 
     async def read_missing(self, ctx: PageContext, ids: Iterable[DocumentId]) -> None:
         """Reads the documents that are not known yet, with everything that they use. Raises TrunklineError."""
@@ -105,7 +107,7 @@ class RelatedDocuments:
         return endpoint
 
     def created_for(self, ids: Iterable[DocumentId], before: Draft) -> Draft:
-        """The new documents among these and among those they refer to, without the ones that `before` has."""
+        """The new documents among `ids` and everything that they refer to, except documents already in `before`."""
         created = Draft()
         for id in ids:
             change = self.draft.changes.get(id)

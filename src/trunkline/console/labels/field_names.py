@@ -1,4 +1,4 @@
-"""Changed fields in the user's language. In English they are as in files; in Chinese they have the labels of forms."""
+"""Changed fields in the user's language: in English with their names in files, in Chinese with their form labels."""
 
 from __future__ import annotations
 
@@ -40,18 +40,17 @@ def change_line(t: Translator, kind: str, change: FieldChange) -> str:
 
 
 def translated_change(t: Translator, kind: str, change: FieldChange) -> FieldChange:
-    """The change with the labels of its field and values. Names that users gave stay, even if a field has that name."""
+    """The change with its field and values translated. Names chosen by users stay, even if they equal a field name."""
     sides = change.before, change.after
     if t.language == "en" or (kind == "zone" and " " in change.field):  # the names of record sets have a space
         return change
     first, _, rest = change.field.partition(".")
     member, _, last = rest.rpartition(".")
+    has_mapping = any(isinstance(side, Mapping) for side in sides)
     if not rest or kind == "settings":
         title = field_title(t, kind, change.field)
         name = first
-    elif first in FIELDS_WITH_FREE_KEYS or any(
-        isinstance(side, Mapping) for side in sides
-    ):  # `rest` is a name as a whole
+    elif first in FIELDS_WITH_FREE_KEYS or has_mapping:  # all of `rest` is one name, even if it contains dots
         title = f"{field_title(t, kind, first)} {rest}"
         name = ""
     else:

@@ -1,5 +1,5 @@
-"""The fields in the form of each kind, with labels, units and choices. Fields that are missing here have a generated
-input."""
+"""The fields in the form of each kind, with labels, units and choices. Fields that are not listed get an input that is
+generated from their schema."""
 
 from __future__ import annotations
 
@@ -17,8 +17,11 @@ Values = Mapping[str, Json]
 
 @dataclass(frozen=True, slots=True)
 class Field:
-    """`choices` are the labels of values, `documents` is the kind of the documents to choose from. The field is hidden
-    unless it `applies`. With `only_new`, existing documents have no input for it."""
+    """An input of a form.
+
+    `choices` is value → label. `documents` is the kind of the documents to choose from. The input is hidden unless it
+    `applies` to the form's content. With `only_new`, it appears only in the form of a new document.
+    """
 
     name: str
     label: str
@@ -32,7 +35,8 @@ class Field:
 
 @dataclass(frozen=True, slots=True)
 class Layout:
-    """From top to bottom: `head`, the table of the references in `members`, `first`, and the others under "More"."""
+    """A form from top to bottom: the fields in `head`, a table of the references in the field named by `members`, the
+    fields in `first`, and the `others` under "More"."""
 
     head: Sequence[Field]
     members: str

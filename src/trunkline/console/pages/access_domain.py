@@ -50,7 +50,7 @@ def _draw_links(ctx: PageContext) -> None:
 
 
 class Canvas:
-    """Draws itself into the current element."""
+    """The graph of an access domain and the panel for the selected card. It draws itself into the current element."""
 
     def __init__(self, ctx: PageContext, element: ui.element) -> None:
         self._ctx = ctx
@@ -130,7 +130,7 @@ CHOSEN = (
     "share",
     "first_pool",
 )
-"""Codes of reasons that name what was chosen; others name what was not."""
+"""The reason codes that name a chosen pool or address. Other codes name what was not chosen."""
 
 
 def line_path(line: LineStatus, graph: Graph) -> frozenset[DocumentId]:
@@ -150,7 +150,7 @@ def line_path(line: LineStatus, graph: Graph) -> frozenset[DocumentId]:
 
 
 def _chosen(reason: Reason) -> Iterator[str]:
-    """The names of pools and addresses in a reason that were chosen."""
+    """The names of the chosen pools and addresses that a reason mentions."""
     parameters = dict(reason.parameters)
     if reason.code in CHOSEN:
         yield from filter(None, (parameters.get("name"), *parameters.get("names", ())))
@@ -160,8 +160,11 @@ def _chosen(reason: Reason) -> Iterator[str]:
 
 
 class Panel:
-    """Details of a card: beside the graph, on phones in its place. `open` shows a card, `show` updates it. `parts` draw
-    sections for a document and return the functions that update them."""
+    """The details of a card, shown beside the graph, or on phones instead of the graph.
+
+    `open` shows a card and `show` updates it. Each of the `parts` draws a section for a document, and returns the
+    function that updates that section.
+    """
 
     def __init__(
         self, t: Translator, closed: Callable[[DocumentId], None], parts: Sequence[Callable[[DocumentId], Update]]

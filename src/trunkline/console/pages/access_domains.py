@@ -1,4 +1,5 @@
-"""The list of access domains: filters, order, and changes of many at once. The node filters, sorts and pages."""
+"""The list of access domains, with filters, sorting and bulk changes. The node does the filtering, sorting and
+paging."""
 
 from __future__ import annotations
 
@@ -89,8 +90,11 @@ class _Filters:
 
 
 class _DomainTable:
-    """The list with a selection: the access domains in `_marked`, or with `_is_all` all that match the filters except
-    the marked ones, also on other pages."""
+    """The list of access domains, with a selection.
+
+    Normally the access domains in `_marked` are selected. With `_is_all` the marks are inverted: all access domains
+    that match the filters are selected, also on other pages, except the marked ones.
+    """
 
     def __init__(self, ctx: PageContext) -> None:
         self._ctx = ctx
@@ -141,7 +145,7 @@ class _DomainTable:
             self.pages.request()
 
     def _show(self, page: StatusPage[DomainStatus]) -> None:
-        if self._requested != self._listed:  # nothing may be selected that the filters hide
+        if self._requested != self._listed:  # new filters clear the selection, so that no hidden row stays selected
             self._is_all = False
             self._marked = set()
             self._listed = self._requested

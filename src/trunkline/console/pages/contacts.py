@@ -32,7 +32,7 @@ async def build(ctx: PageContext) -> None:
 
 
 class ContactForm:
-    """URLs stay in this process and the node. They are not sent to a browser again."""
+    """The form for a new contact. Its URL stays in this process and the node, and is never sent back to a browser."""
 
     def __init__(self, ctx: PageContext) -> None:
         self._ctx = ctx

@@ -31,16 +31,17 @@ MAX_SEARCH_LENGTH = 200
 """Longer search texts are cut to this many characters."""
 
 LOG_DELAY = 1.0
-"""Seconds after a change until the logs are read once more: the node answers first, and then logs."""
+"""Seconds after a change until the logs are read once more, because the node changes its answers before it logs."""
 
 REREAD_PERIOD = 900.0
-"""After a change, a search rereads the last this many seconds of the logs: alert deliveries are retried that long."""
+"""Seconds of the most recent log entries that a search rereads after a change. Alert deliveries are retried this
+long."""
 
 SECTIONS = {"": "Overview", "alerts": "Alerts", "switches": "Answers", "standings": "Health", "writes": "Configuration"}
 """Name of the log → title of its section."""
 
 OVERVIEW = ("alerts", "switches", "writes")
-"""The logs of the overview. Health is left out, because the alerts have its important changes."""
+"""The logs of the overview. Health is left out, because its important changes also appear as alerts."""
 
 Row = tuple[Entry, Markup]
 

@@ -30,10 +30,10 @@ TOP_PARAMETERS = ("name", "type", "zone")
 """Parameters at the top of the form, for every scenario."""
 
 CHECK_PARAMETERS = ("protocol", "port", "path")
-"""Parameters of the health check, which follow the servers. All other parameters are under "More options"."""
+"""Parameters of the health check; the form shows them after the servers. Remaining ones are under "More options"."""
 
 OTHER_LISTS = ("nameservers", "nameserver_addresses", "weights")
-"""Lists that are not addresses of servers."""
+"""List parameters that do not contain server addresses."""
 
 OMITTED_PARAMETERS = {"enable"}
 """Parameters that are not in the form: enabling is the fourth step."""
@@ -44,7 +44,7 @@ SCROLL_AND_FOCUS = (
 
 
 async def build(ctx: PageContext) -> None:
-    """Each step appears below the last one, which stays visible."""
+    """Builds the page. Each step appears below the previous step, which stays visible."""
     if not ctx.may_change(AccessDomain.kind):
         Text("p", ctx.t("Your token is read-only. Log in with an operator token to set something up."))
         return
@@ -141,8 +141,8 @@ class _Steps:
 
 
 class _Enabling:
-    """The fourth step shows the health of the new addresses and enables the access domain; the fifth its DNS
-    answers."""
+    """The last two steps. The fourth shows the health of the new addresses and enables the access domain. The fifth
+    shows its DNS answers."""
 
     def __init__(self, ctx: PageContext, domain: AccessDomain) -> None:
         self._ctx = ctx
@@ -221,7 +221,7 @@ def _field(t: Translator, inputs: Fields, name: str, schema: Schema) -> Callable
     if schema.enum:
         control = ui.select(list(schema.enum), label=title, value=default)
     elif schema.items:
-        if schema.items.items:
+        if schema.items.items:  # a list of lists
             example = "; ".join(", ".join(map(str, group)) for group in default or ())
         else:
             example = ", ".join(map(str, default or ()))

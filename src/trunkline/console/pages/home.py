@@ -371,7 +371,7 @@ def _draw_incident(ctx: PageContext, id: DocumentId) -> Callable[[Incident], Non
 
 
 def _details(t: Translator, row: Incident) -> Markup:
-    """An element that opens; empty if the incident has no effect."""
+    """The expandable details of an incident's effect; empty if it has no effect."""
     if not row.access_domains:
         return Markup()
     changes = [item(_change(t, effect)) for effect in row.changes]

@@ -44,13 +44,15 @@ class _Table:
     def __init__(self, ctx: PageContext) -> None:
         self._ctx = ctx
         self._versions: set[str] = set()
-        """The table's versions in the state before the last read, and in the read's result. The state can be older."""
+        """The table versions seen at the last read: in the state before the read, and in the read's result.
+
+        They can differ, because the state can be older."""
         self._drawn: tuple[TableStatus, TableCoverage] | None = None
         self._refresh = RefreshTask(self.read)
         self._content = ui.element("div")
 
     def follow(self, state: ConsoleState) -> None:
-        """Reads the table again if the node uses another one."""
+        """Reads the table again if the node now uses a different table."""
         if state.status and self._versions != {state.status.line_table}:
             self._refresh.request()
 
@@ -59,7 +61,7 @@ class _Table:
         ctx = self._ctx
         client = self._ctx.client
         versions = {ctx.state.status.line_table} if ctx.state.status else set()
-        self._versions = set()  # a state that comes meanwhile, or after an error, leads to another read
+        self._versions = set()  # so that a state that arrives during the read, or after an error, causes another read
         try:
             table = await ctx.call(client.line_table)
             coverage = await ctx.call(client.coverage)

@@ -1,4 +1,4 @@
-"""The page Nodes: whether all nodes that share these documents work and answer alike, the ones with problems first."""
+"""The page Nodes: whether the nodes that share the configuration work and answer alike. Problems come first."""
 
 from __future__ import annotations
 
@@ -105,8 +105,11 @@ class _Nodes:
 
 
 def node_states(rows: Sequence[Member]) -> dict[str, State]:
-    """The state of each node. A node at the newest revision differs if it answers unlike the majority of such nodes.
-    In a tie, the primary decides."""
+    """The state of each node.
+
+    A node at the newest revision has the state DIFFERS if its answers differ from those of most nodes at that revision.
+    In a tie, the primary decides.
+    """
     newest = max((node.published for node in rows), default=0)
     by_role = sorted(rows, key=lambda node: node.role != "primary")
     digests = Counter(node.digest for node in by_role if node.published == newest and node.digest)

@@ -39,7 +39,7 @@ LATENCIES_INTERVAL = 2.0
 
 
 UNAVAILABLE = "unavailable"
-"""Filter for what is enabled and not available, whatever the reason. The others are codes of states."""
+"""The filter for objects that are enabled but not available, for any reason. The other filters are state codes."""
 
 
 class StateFilter(NamedTuple):
@@ -256,8 +256,8 @@ class ObjectTable:
     async def _count(self) -> None:
         """Reads the queries per second."""
         loads = await self._ctx.call(self._ctx.client.loads)
-        of_this_kind = loads.pools if self._kind == "pool" else loads.addresses
-        self._loads = {load.name: load for load in of_this_kind}
+        listed_loads = loads.pools if self._kind == "pool" else loads.addresses
+        self._loads = {load.name: load for load in listed_loads}
         self._draw()
 
     def _draw(self) -> None:

@@ -50,7 +50,7 @@ class _Probe:
         t = ctx.t
         self._before = ProbeRun()
         self._compared: tuple[str, str] | None = None
-        """The name and type that `_before` has the answers to; None if the next run starts a new comparison."""
+        """The name and type that were queried for `_before`; None if the next run starts a new comparison."""
         with ui.element("div").classes("panel"):
             with ui.element("div").classes("row query-row"):
                 self._question = QueryForm(ctx, question, self._start)
@@ -143,7 +143,7 @@ class LineTable:
     def _draw(self, *, restart: bool = False) -> None:
         matches = [row for row in self._now.rows.values() if has_words(self._row_text(row), self._search_text)]
         before = {row.line: self._before.previous_answer(row, self._now.revision) for row in matches}
-        # The default line says more about a group than any other, so it is the first.
+        # The default line comes first in its group, because it describes the group best.
         groups = [sorted(group, key=lambda row: row.line != "default") for group in same_answers(matches, before)]
         self._pager.show([SameAnswer(group, before[group[0].line]) for group in groups], restart=restart)
         self._empty_note.set_visibility(bool(self._now.rows) and not matches)
@@ -217,8 +217,10 @@ class ProbeRun:
 
 
 def same_answers(rows: Iterable[ProbeRow], before: Mapping[str, str | None]) -> list[list[ProbeRow]]:
-    """Rows with the same answer for the same reason, in the order of the first of each. `before` is the previous answer
-    of the lines for which it changed."""
+    """Groups the rows that have the same answer for the same reason, in the order of their first appearance.
+
+    `before` is line → previous answer, for the lines whose answer changed.
+    """
     groups: dict[Hashable, list[ProbeRow]] = {}
     for row in rows:
         groups.setdefault((answer_text(row), row.reason, row.ttl, before.get(row.line)), []).append(row)

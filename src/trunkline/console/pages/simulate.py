@@ -186,7 +186,7 @@ class _Simulate:
 
 
 def _named(t: Translator, group: AnswerGroup[AnswerChange], state: ConsoleState) -> AnswerChange:
-    """The answer of a group, with names instead of codes of lines and IP addresses."""
+    """The answer of a group, with line names in place of line codes and address names in place of IP addresses."""
     name, _, type_ = group.access_domains[0].rpartition("/")
     names = names_by_endpoint(state, name, type_)
     before = tuple(names.get(endpoint, endpoint) for endpoint in group.row.before)

@@ -89,7 +89,7 @@ class _ZonePage:
         )
 
     async def start(self) -> None:
-        """Marks the access domains, and follows later changes."""
+        """Marks the records that share their name with an access domain, and follows later changes."""
         await self._access_domain_updates.follow(self._ctx)
         await self._signing.now()
         self._ctx.on_update(self._update)
@@ -227,8 +227,10 @@ class _ZonePage:
         self._replace_draft(self._draft.with_row_reset(number))
 
     async def _save_row(self, number: int, typed: RecordInput) -> TrunklineError | None:
-        """Lets the node check the row together with the rows that it could conflict with. Returns only errors in this
-        row, which then stays open."""
+        """Has the node check the row together with the rows that it could conflict with.
+
+        Returns an error, so that the row stays open, or None if it was saved. Problems of other rows are ignored.
+        """
         draft = self._draft.with_row(number, typed).with_related_rows(number)
         try:
             await self._plan(draft)

@@ -12,7 +12,7 @@ from trunkline.console.parts.data_table import Rows
 
 
 class Chips:
-    """A value keeps its element while others come and go: the framework ignores a click on one that was replaced."""
+    """Removable chips. Each value keeps its element, because the framework ignores a click on a replaced element."""
 
     def __init__(self, t: Translator, label_of: Callable[[str], str], remove: Callable[[str], None]) -> None:
         self._t = t

@@ -26,11 +26,12 @@ ROWS_PER_PAGE = 25
 
 
 class Rows(Generic[K, R]):
-    """The rows in an element. `draw` creates a row by its key, and returns a function that fills the row if it can
-    change. A row keeps its element, and what is open in it, as long as its key is shown. `empty_text` is shown if there
-    are no rows.
+    """The rows in an element. `empty_text` is shown if there are no rows.
 
-    Handlers of buttons in a row should run `on_page`: the row may be gone meanwhile.
+    `draw` creates the row for a key. If the row can change, `draw` returns a function that fills it. As long as its key
+    is shown, a row keeps its element, so whatever the user has expanded in it stays open.
+
+    Wrap the handlers of a row's buttons in `on_page`, because the row may be removed while a handler runs.
     """
 
     def __init__(
@@ -70,7 +71,7 @@ def draw_table(
 ) -> ui.element:
     """Draws a table with these column titles, which scrolls if it is too wide. Returns the element for its rows.
 
-    `name` is the table's, for screen readers. `numbers` are the titles of columns with numbers.
+    `name` is the table's name for screen readers. `numbers` are the titles of the numeric columns.
     """
     region = ui.element("div").classes("scroll")
     if name:
@@ -125,8 +126,8 @@ class TableRows(Rows[K, R]):
     """The rows of a table. `cells` returns the texts and markup of a row. Each cell is an element of its own, so that a
     link keeps the keyboard focus while other cells change.
 
-    `draw` adds the other cells of a row by its key: buttons and inputs, and returns a function that fills them if they
-    can change.
+    `draw` adds the remaining cells of a row, such as buttons and inputs, given the row's key. If those cells can
+    change, it returns a function that fills them.
     """
 
     def __init__(
@@ -201,7 +202,7 @@ class Pager:
         return rows[self.first : self.first + self._rows]
 
     def show(self, count: int) -> None:
-        """Shows the position in so many rows. If the current page is beyond them, it becomes an earlier one."""
+        """Shows the position in a list of `count` rows. If the current page is past the end, goes to the last page."""
         while self.first and self.first >= count:
             self.first -= self._rows
         last = min(count, self.first + self._rows)
@@ -232,8 +233,11 @@ class ListPager(Generic[T]):
 
 
 class StatusPager(RefreshTask, Generic[T]):
-    """Reads the current page of the list with rows of the type `shape`, and calls `show` with it. `filters` returns
-    the filters for the API. Unless the result `is_shared` with other pages, it is read anew even without a change."""
+    """Reads the current page of the status list with rows of the type `shape`, and calls `show` with it.
+
+    `filters` returns the filters for the API. With `is_shared`, all open pages share one read for each state of the
+    node. Without it, every request reads from the node again.
+    """
 
     def __init__(
         self,
@@ -261,7 +265,7 @@ class StatusPager(RefreshTask, Generic[T]):
 
     async def _read(self) -> None:
         first = -1
-        while first != self._pager.first:  # again if the list has become shorter
+        while first != self._pager.first:  # repeats if the list has shrunk and the pager went back
             first = self._pager.first
             ctx = self._ctx
             query = {"skip": first, **self._filters()}

@@ -21,7 +21,7 @@ from trunkline.documents.words import items_of
 from trunkline.errors import DocumentError, TrunklineError
 
 MAX_OFFERED_NAMES = 50
-"""Names that are offered at a time. The node searches them, because there can be too many to send to the browser."""
+"""How many names are offered at a time. The node does the search, because the browser cannot be sent all names."""
 
 
 class ShowsError(Protocol):
@@ -43,7 +43,7 @@ class Fields:
         self._fields: dict[str, ShowsError] = {}
         self._other_errors = MarkupElement("div", classes="refused").props("role=alert")
         self.submit: Callable[[], Awaitable[None]] | None = None
-        """What the button of the form does; for fields in which Enter does the same."""
+        """The handler of the form's submit button. Inputs in which Enter submits the form use it too."""
 
     def text(self, field: str, label: str, *, value: str = "", hint: str = "") -> ui.input:
         """An input for one line of text."""
@@ -170,8 +170,11 @@ async def fill_in(
     draw: Callable[[Fields], Callable[[], Awaitable[T | None]]],
     classes: str = "",
 ) -> T | None:
-    """Opens a form. `draw` draws its inputs and returns what the button `action` does: the result closes the form,
-    unless it is None. Errors are shown at their fields. Returns None if the user cancelled."""
+    """Opens a form, and returns its result, or None if the user cancelled.
+
+    `draw` draws the inputs and returns the handler of the button labelled `action`. A handler result other than None
+    closes the form. Errors are shown at their fields.
+    """
     with titled_dialog(title, f"filled-in {classes}") as dialog:
         fields = Fields(ctx.t)
         working = asyncio.Lock()
@@ -206,8 +209,8 @@ ENTER_TAKES_SUGGESTION = """<script>
     best.click();
   }, true);
 </script>"""
-"""Makes Enter take the best option of a select that can be searched. The end of a domain name is a name of its own, so
-Enter does not replace example.com with www.example.com."""
+"""Makes Enter take the best option of a searchable select. Text with a dot must match the beginning of an option, so
+that Enter does not replace example.com with www.example.com."""
 
 
 def search_select(ctx: PageContext, select: ui.select, kind: str) -> None:

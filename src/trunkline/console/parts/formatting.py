@@ -9,7 +9,7 @@ from trunkline.console.i18n import KINDS, Translator
 from trunkline.console.parts.markup import Markup, html_tag, item, span
 
 MAX_LISTED = 4
-"""Items of a shortened list."""
+"""How many items a shortened list shows."""
 
 
 OTHER_KINDS: Mapping[str, str] = {
@@ -26,7 +26,7 @@ OTHER_KINDS: Mapping[str, str] = {
     "serial_skip": "Skipped serials",
     "agreement": "Release",
 }
-"""What nodes write themselves, and what log entries can be about besides documents."""
+"""The names of the kinds that nodes write themselves, and of subjects of log entries that are not documents."""
 
 POLICIES: Mapping[str, str] = {
     "round_robin": "Round robin",
@@ -38,12 +38,12 @@ POLICIES: Mapping[str, str] = {
 
 
 def policy_name(t: Translator, policy: str) -> str:
-    """The name of a policy; its code if it is unknown here."""
+    """The name of a policy, or its code if the console does not know the policy."""
     return t(POLICIES.get(policy, policy))
 
 
 def kind_name(t: Translator, kind: str) -> str:
-    """The name of a kind of documents; its code, without underscores, if it is unknown here."""
+    """The name of a kind of documents, or its code without underscores if the console does not know the kind."""
     name = KINDS.get(kind) or OTHER_KINDS.get(kind)
     return t(name) if name else kind.replace("_", " ")
 
@@ -66,13 +66,13 @@ _PATHS = {**OBJECT_PATHS, "access_domain": "/domains", "zone": "/zones"}
 
 
 def object_path(kind: str, key: str) -> str:
-    """The page of a document of these kinds. Names are quoted, because DNS names can contain any character."""
+    """The path of a document's page. Names are quoted, because DNS names can contain any character."""
     parts = key.rsplit("/", 1) if kind == "access_domain" else [key]
     return "/".join([_PATHS[kind], *(quote(part, safe="") for part in parts)])
 
 
 def document_at(path: str) -> tuple[str, str] | None:
-    """Kind and key of the document whose page has this path, which `object_path` returned."""
+    """Kind and key of the document whose page has this path: the inverse of `object_path`."""
     section, _, quoted_key = path.removeprefix("/").partition("/")
     for kind, list_path in _PATHS.items():
         if list_path == f"/{section}" and quoted_key:
@@ -86,20 +86,22 @@ def display_name(kind: str, key: str) -> str:
 
 
 MAX_NAMES = 500
-"""Names in the list; of the others only the number is shown."""
+"""How many names `domain_list` shows. The others are only counted."""
 
 
 def domain_list(t: Translator, names: Sequence[str], suffix: str = "", count: int = 0) -> Markup:
-    """A list of access domains that can be opened, or a single name as text. `suffix` follows the name or the number,
-    for example the line. `count` is the total, if `names` are only the first ones."""
+    """An expandable list of access domains, or a single name as text.
+
+    `suffix`, for example the line, follows the name or the count. `count` is the total if `names` has only the first.
+    """
     count = count or len(names)
     if count == 1:
         return span(names[0] + suffix)
     title = html_tag("summary", {}, t("{count} access domains", count=count) + suffix)
-    # The list scrolls, so it takes the keyboard focus.
     items = [item(name) for name in names[:MAX_NAMES]]
     if rest := count - len(items):
         items.append(item(t("and {count} more access domains", count=rest), classes="quiet"))
+    # The list can scroll, so tabindex makes it reachable by keyboard.
     return html_tag("details", {"class": "domain-list"}, title, html_tag("ul", {"tabindex": "0"}, *items))
 
 
@@ -126,7 +128,7 @@ LINE_FIELDS = ("carrier", "province", "country", "cloud", "search")
 
 
 def field_name(t: Translator, field: str) -> str:
-    """The name of a layer's field, in Chinese 运营商 for `carrier`."""
+    """The display name of a layer's field: for example, `carrier` is 运营商 in Chinese."""
     if field == "search":
         return t("search engine")
     return t(field) if field in (*LINE_FIELDS, "line") else field

@@ -63,7 +63,7 @@ def with_note(text: str | Markup, note: str) -> Markup:
 
 
 def facts(texts: Mapping[str, str], classes: str = "") -> Markup:
-    """The content of a `<dl>`: each title and its text, which has the classes."""
+    """The content of a `<dl>`: each title with its text. `classes` are the CSS classes of the texts."""
     pairs = ((html_tag("dt", {}, title), html_tag("dd", {"class": classes}, text)) for title, text in texts.items())
     return join_markup(*chain.from_iterable(pairs))
 
@@ -77,7 +77,7 @@ class MarkupElement(ui.element):
         self.classes(classes).show(*parts)
 
     def show(self, *parts: str | Markup) -> None:
-        """Updates the page only if the content changed in more than its relative times."""
+        """Replaces the content, unless it is unchanged or differs only in its relative times."""
         markup = join_markup(*parts)
         if markup != self.markup and _LIVE_TIME.sub(r"\1", markup) != _LIVE_TIME.sub(r"\1", self.markup):
             self.markup = self.props["innerHTML"] = markup

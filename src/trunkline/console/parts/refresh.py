@@ -14,7 +14,7 @@ from trunkline.errors import TrunklineError
 class RefreshTask:
     """`request()` starts the work. Requests that come while it runs lead to one more run after it.
 
-    The work runs in the page that created the task, and no longer starts once that page is closed. If it raises a
+    The work runs in the page that created the task, and is not started after that page is closed. If the work raises a
     TrunklineError, the page keeps its content: the frame reports that the node does not respond.
     """
 
@@ -62,8 +62,10 @@ class RefreshTask:
 
 
 class DocumentUpdates(RefreshTask):
-    """Calls `show` with the state of some documents and everything that they use. `ids` returns their kinds and keys;
-    call `request` when it returns others."""
+    """Calls `show` with a state that has some documents and everything that they use.
+
+    `ids` returns the IDs of these documents. Call `request` whenever the result of `ids` changes.
+    """
 
     def __init__(
         self, ctx: PageContext, ids: Callable[[], Iterable[DocumentId]], show: Callable[[ConsoleState], None]
@@ -77,7 +79,7 @@ class DocumentUpdates(RefreshTask):
     async def _read(self) -> None:
         reader = self._ctx.feed.reader
         ids = frozenset(self._ids())
-        if self._shown is None:  # what other pages have read can be seconds old, and a draft of it would conflict
+        if self._shown is None:  # a cached result can be seconds old, and a draft based on it would conflict
             reader.forget_documents(ids)
         state = await self._ctx.call(reader.documents, self._ctx.state, ids)
         is_outdated = self._shown is not None and state.read_at < self._shown.read_at

@@ -18,7 +18,7 @@ AGO = ("{count} s ago", "{count} min ago", "{count} h ago")
 LASTING = ("for {count} s", "for {count} min", "for {count} h")
 
 CLOCK_ERROR = 5
-"""Seconds by which the browser's clock may differ from this machine's before it is corrected."""
+"""Seconds by which the browser's clock may differ from this machine's before the script compensates for it."""
 
 KEEP_CURRENT = """<script>
   (() => {
@@ -52,7 +52,7 @@ def duration(t: Translator, since: float, now: float | None = None) -> Markup:
 
 
 def countdown(before: str, until: float, later: str) -> Markup:
-    """Shows `before` until that time, with the seconds left in place of `{count}`. Afterwards it shows `later`."""
+    """Shows the text `before` until the time `until`, with the seconds left in place of `{count}`; then `later`."""
     left = math.ceil(until - time.time())
     text = before.replace("{count}", str(left)) if left > 0 else later
     attributes = {"data-until": f"{until:.0f}", "data-before": before, "data-later": later, "aria-live": "off"}
@@ -94,7 +94,7 @@ def utc_time(at: float) -> str:
 
 
 def local_time(t: Translator, text: str) -> str:
-    """The value of an input for a time in a URL. A time without a zone is in the user's time zone."""
+    """Converts a time in a URL to the value of an input. A time without a zone is in the user's time zone."""
     try:
         moment = datetime.fromisoformat(text)
     except ValueError:

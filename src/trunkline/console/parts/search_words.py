@@ -1,4 +1,7 @@
-"""Searches for what lists show. The node knows states, policies and reasons by their codes, not by their labels."""
+"""Turns search text into filters of the API.
+
+Users search for the labels that lists show, but the node knows states, policies and reasons only by their codes.
+"""
 
 from __future__ import annotations
 
@@ -21,8 +24,11 @@ _LABELS = {
     "reason:up_for": DOWN_FOR_SOME.label,
 }
 
+_ASCII_TEXT = "[ -~]+"
+"""Matches printable ASCII characters: in a Chinese template, its placeholders and English words."""
+
 _TEXTS = {
-    **{f"reason:{code}": sub("[ -~]+", " ", template) for code, template in REASONS["zh"].items()},
+    **{f"reason:{code}": sub(_ASCII_TEXT, " ", template) for code, template in REASONS["zh"].items()},
     **{code: f" {label} {CHINESE[label]}".casefold() for code, label in _LABELS.items()},
 }
 """Code → what pages show for it. The node itself searches the English sentences of reasons."""

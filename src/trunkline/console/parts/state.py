@@ -55,7 +55,7 @@ ALL_DOWN_RULES = ("all_of_default_line", "all_of_first_pool", "last_good", "give
 """Rules of fallback answers while everything is down."""
 
 SKIPPED = ("pool_down", "pools_down", "address_down", "addresses_down")
-"""Steps of a choice that leave out members which would answer otherwise."""
+"""Steps of a choice that skip members which would otherwise be in the answer."""
 
 SHARED = ("in_turn", "by_weight")
 """Steps of a choice that divide the queries among all available members."""
@@ -64,7 +64,7 @@ _BY_HEALTH = {"ok": UP, "ok_alert": DEGRADED, "ok_no_monitor": NOT_MONITORED, "e
 _BY_RESULT = {"ok": UP, "alert": DOWN}
 _BY_OVERRIDE = {"up": FORCED_UP, "down": FORCED_DOWN, "drain": DRAINING}
 BY_CODE = {**_BY_HEALTH, **_BY_OVERRIDE, "disabled": DISABLED}
-"""Code with which the API searches → state."""
+"""State code in the API's searches → state."""
 
 _WORST_FIRST = {"down": 0, "partly": 1, "forced": 2, "drained": 3}
 
@@ -109,7 +109,10 @@ def task_state(task: TaskStatus | LocationReport) -> State:
 
 
 def line_state(row: LineStatus) -> State:
-    """The state of a line by the rule and the steps of its answer: a policy keeps its rule when it skips members."""
+    """The state of a line, from the rule and the steps of its answer.
+
+    The rule alone is not enough, because it stays the same when a policy skips members.
+    """
     steps = [*_steps(row.reason)]
     if row.rule_name in ALL_DOWN_RULES or "nothing_for_line" in steps:
         return ALL_DOWN

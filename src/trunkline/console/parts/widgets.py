@@ -37,7 +37,7 @@ class Text(TextElement):
 
 
 def named(element: E, name: str) -> E:
-    """The element with a name for screen readers. It is not set by `props`, which would parse quotes in it."""
+    """Gives the element a name for screen readers. It avoids calling `props()`, which would parse quotes in a name."""
     element.props["aria-label"] = name
     return element
 
@@ -48,7 +48,7 @@ def focus(element: ui.element) -> None:
 
 
 def on_page(action: Callable[P, Awaitable[object]]) -> Callable[P, Awaitable[None]]:
-    """A handler that runs in the page as a whole, because the element that it belongs to may be redrawn meanwhile."""
+    """Wraps a handler so that it runs in the context of the page, because its own element may be redrawn meanwhile."""
     content = ui.context.client.content
 
     @wraps(action)
@@ -80,8 +80,10 @@ def title_row(title: str) -> ui.element:
 
 
 def section_links(label: str, url: str, sections: Mapping[str, str], current: str) -> None:
-    """Links to the sections of a page, which have a name and a title. `url` is followed by the name, `label` is for
-    screen readers."""
+    """Links to the sections of a page. `sections` is name → title, and each link is `url` followed by the name.
+
+    `label` is for screen readers.
+    """
     with named(ui.element("nav"), label).classes("sections"):
         for name, title in sections.items():
             ui.link(title, url + name).props("aria-current=page" if name == current else "")
@@ -108,8 +110,10 @@ def dialog_buttons(
 
 
 async def dialog_result(dialog: ui.dialog) -> Any:
-    """Opens the dialog, returns what it is submitted with (None after Escape), and deletes it. It does not open while
-    an equal dialog is open, as it would after a double click."""
+    """Opens the dialog, waits for its result (None after Escape), and deletes the dialog.
+
+    If an identical dialog is already open, as after a double click, returns None without opening a second one.
+    """
     open_dialogs = [element for element in dialog.client.layout if isinstance(element, ui.dialog) and element.value]
     is_duplicate = any(_kind(other) == _kind(dialog) for other in open_dialogs)
     result = None if is_duplicate else await dialog
@@ -141,7 +145,7 @@ def upload_button(
     *,
     max_size: int = MAX_BODY,
 ) -> ui.button:
-    """A button that uploads a file. The browser opens its file chooser itself: it does so only in a click handler."""
+    """A button that uploads a file. A script opens the file chooser, because browsers allow that only on a click."""
 
     def show_too_large() -> None:
         ui.notify(t("The file is too large. The maximum is {maximum} MB.", maximum=max_size >> 20), type="negative")

@@ -13,7 +13,7 @@ from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ChangeKind, DocumentChange, Plan, RecordChange, ZoneChange
 
 MAX_ZONES = 20
-"""Zones whose records are listed."""
+"""The maximum number of zones whose records are listed."""
 
 
 def draw_records(t: Translator, zones: Sequence[ZoneChange]) -> None:
@@ -99,7 +99,8 @@ def draw_documents(t: Translator, plan: Plan) -> None:
 
 
 def _lines(t: Translator, change: DocumentChange, *, has_records: bool) -> tuple[str, ...]:
-    """The changed fields as text. With `has_records`, record sets are left out: only their names contain a space."""
+    """The changed fields as text. With `has_records`, record sets are left out; they are recognised by the space in
+    their field name."""
     if not (change.differences or has_records):
         return tuple(field_title(t, change.kind, name) for name in change.fields)
     field_changes = (

@@ -27,12 +27,15 @@ REFUSED = "refused_reason"
 """In the storage of a page: the documents of the last refused write, and the reason that was typed for it."""
 
 MAX_ANSWERS = 50
-"""Groups of changed answers that are listed; of the others only the number is shown."""
+"""How many groups of changed answers are listed. The others are only counted."""
 
 
 async def confirm_plan(t: Translator, plan: Plan, write: Callable[[str], Awaitable[T]], reason: str = "") -> T | None:
-    """Shows a plan and asks for a reason, with `reason` as its default. Returns what `write` returns for it, or None
-    for "Back". If `write` raises, the next preview of these documents has the typed reason."""
+    """Shows a plan and asks for a reason, with `reason` as the default.
+
+    Calls `write` with the typed reason and returns its result, or returns None if the user goes back. If `write`
+    raises, the next preview of these documents offers the typed reason again.
+    """
     storage = ui.context.client.storage
     ids = {(change.kind, change.key) for change in plan.documents}
     refused_ids, refused_reason = storage.get(REFUSED, ((), ""))

@@ -21,8 +21,10 @@ from trunkline.results.status import ZoneStatus
 
 
 class SigningSection(RefreshTask):
-    """The DS record for the registrar, and the replacement of keys. The switch is part of the page's draft: `on_switch`
-    gets its value."""
+    """The DNSSEC section: the DS record for the registrar, and key rollover.
+
+    The switch for signing belongs to the page's draft; `on_switch` is called with its new value.
+    """
 
     def __init__(self, ctx: PageContext, zone: str, on_switch: Callable[[bool], None], *, on: bool) -> None:
         super().__init__(self._read)

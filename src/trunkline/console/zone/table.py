@@ -28,7 +28,8 @@ class RowActions:
 
 
 class RecordRowView:
-    """A row of the table, as text or with inputs. `access_domains` with the row's name are given by name and type."""
+    """A row of the table, as text or with inputs. `access_domains` has (name, type) of the access domains that share
+    the row's name."""
 
     def __init__(
         self,
@@ -154,7 +155,7 @@ class RecordRowView:
             self._button("delete", self._t("Delete {name}", name=name), partial(self._actions.delete, number))
 
     def _button(self, icon: str, label: str, action: Callable[[], None]) -> Text:
-        """A plain HTML button, because there are many, and the framework's cost three times as much."""
+        """A plain HTML button. The table has many, and the framework's buttons cost three times as much."""
         button = Text("button", icon, "material-icons icon-button").props("type=button")
         return named(button, label).on("click", action, [])
 
@@ -166,8 +167,8 @@ TYPES = ("A", "AAAA", "CNAME", "MX", "TXT", "NS", "SRV", "CAA", "PTR", "HTTPS", 
 class RecordTable:
     """Shows a draft, one page at a time; without buttons for users who cannot edit.
 
-    `access_domains` are given by name and type; `on_draw` is called when `names` has changed. A row that is being
-    edited stays visible, whatever the search text is.
+    `access_domains` are (name, type) pairs. `on_draw` is called when `names` has changed. A row that is being edited
+    stays visible, whatever the search text is.
     """
 
     def __init__(self, t: Translator, actions: RowActions, on_draw: Callable[[], None], *, may_write: bool) -> None:
