@@ -19,7 +19,7 @@ _bearer = HTTPBearer(auto_error=False, description="a token from `trunkline toke
 
 
 async def _this_node(request: Request) -> Node:
-    """The node that this application serves. Asynchronous, because FastAPI calls other functions in a thread."""
+    """The node that this application serves. Asynchronous, because FastAPI would call a plain function in a thread."""
     node: Node = request.app.state.node
     return node
 
@@ -41,8 +41,8 @@ async def authenticated_caller(
 
 
 async def require_reader(request: Request, node: Node) -> None:
-    """Raises Unauthorized or Forbidden unless the request has a token that may read. For routes whose need of a token
-    depends on the start options."""
+    """Raises Unauthorized or Forbidden unless the request has a token that may read. Used by routes that need a token
+    only with certain start options."""
     caller = await authenticated_caller(request, node, await _bearer(request))
     if caller.role not in VIEWERS:
         raise refusal(caller, VIEWERS)

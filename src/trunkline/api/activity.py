@@ -27,7 +27,7 @@ from trunkline.results.status import ChangedStatuses, Changes
 router = V1Router("status")
 
 MAX_CHANGED_ROWS = 100
-"""If more rows may have changed, clients read the whole lists again."""
+"""If more rows than this may have changed, clients read the whole lists again."""
 
 MAX_WAIT = 60.0
 """Seconds that a request may wait; with more, proxies might consider the server dead."""
@@ -35,7 +35,7 @@ MAX_WAIT = 60.0
 Wait = Annotated[float, Query(ge=0, le=MAX_WAIT, allow_inf_nan=False, description="seconds to wait for a change")]
 
 MAX_ADDRESSES = 100
-"""Addresses in one request."""
+"""Addresses that one request for check results may name."""
 
 MAX_SERIES = 100
 """Series of each kind in one response."""
@@ -120,7 +120,7 @@ def _changed_rows(request: Request, node: Node) -> ChangedStatuses | None:
 
 
 def _etag(request: Request, count: int) -> str:
-    """Counts from the start of this process, so that an ETag of another process never matches."""
+    """The ETag for a count of changes. It names this process, so that an ETag of another process never matches."""
     return f"{request.app.state.process_id}-{count}"
 
 

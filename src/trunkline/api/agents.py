@@ -24,11 +24,11 @@ from trunkline.results.checks import AcceptedReports, LocationStatus
 router = V1Router("agents")
 
 MAX_REPORTED_PROBLEMS = 10
-"""Problems in the error for invalid reports. An agent sends thousands of similar reports."""
+"""Problems that the error for invalid reports lists. An agent sends thousands of similar reports."""
 
 
 def _body() -> Schemas:
-    """The schema of the body for OpenAPI, without references: FastAPI only defines those of responses."""
+    """The schema of the body for OpenAPI, without references: FastAPI defines only the schemas of responses."""
     schema = Reports.model_json_schema()
     schema["properties"]["reports"]["items"] = schema.pop("$defs")["CheckReport"]
     return {JSON: schema}

@@ -78,7 +78,7 @@ OPENAPI_PATH = "/openapi.json"
 
 
 def create_app(node: Node, process: str = "", destinations: Destinations = DEFAULT) -> FastAPI:
-    """The application for this node; several may exist side by side. `process`: see Members.
+    """The application for this node; several may exist side by side. `process` identifies this process (see Members).
 
     Setting `state.stopping` ends requests that wait for a change.
     """

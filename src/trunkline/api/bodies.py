@@ -39,8 +39,8 @@ UNCHANGED: dict[int | str, dict[str, Any]] = {304: {"description": "Not changed 
 
 
 async def read_bytes(request: Request) -> bytes:
-    """The whole body, which may be requested several times; status 413 above MAX_BODY. A declared length is checked
-    before reading."""
+    """The whole body; later calls return it again. A body above MAX_BODY gets status 413. Content-Length is checked
+    before the body is read."""
     if not hasattr(request.state, "body"):
         request.state.body = await _read(request)
     body: bytes = request.state.body
@@ -62,7 +62,7 @@ async def _read(request: Request) -> bytes:
 
 
 async def take_bytes(request: Request) -> bytes:
-    """The whole body, which is forgotten then: it may be large, and the request may take long."""
+    """The whole body, which the request then no longer holds: the body may be large, and the request may take long."""
     body = await read_bytes(request)
     request.state.body = b""
     return body
@@ -133,7 +133,7 @@ def respond(value: Any, *, status: int = 200, etag: int | str | None = None, sha
 
 
 def json_response(body: bytes | memoryview, etag: int | str | None = None, status: int = 200) -> Response:
-    """`etag` is without its quotation marks, and usually a revision."""
+    """A response with a JSON body. `etag` is usually a revision, and is given without its quotation marks."""
     headers = {} if etag is None else {"ETag": f'"{etag}"'}
     return Response(body, status, headers, media_type="application/json")
 
@@ -159,7 +159,8 @@ def _encode_elements(value: Any) -> bytes:
     for element_type, elements in groupby(value, type):
         while batch := list(islice(elements, BATCH_SIZE)):
             array = encode(batch, GenericAlias(list, element_type))
-            batches.append(array[1:-1])
+            without_brackets = array[1:-1]
+            batches.append(without_brackets)
     return b"[%b]" % b",".join(batches)
 
 

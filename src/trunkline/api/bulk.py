@@ -75,7 +75,7 @@ async def _read_change(
 ) -> Change:
     """The edit of the selected access domains.
 
-    Keys that do not exist are refused, also in `without`: otherwise the access domain that was meant would be changed.
+    Unknown keys are refused, also in `without`: a typing error there would change an access domain that was to stay.
     """
     edit = await asyncio.to_thread(read_document, BulkEdit, await read_json(request), lambda path: "")
     matching_keys = await selected_keys(request, node, AccessDomain.kind, matching, status, mentions=mentions)

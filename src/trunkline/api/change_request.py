@@ -78,8 +78,8 @@ class ChangeRequest:
         return await submit(self.node, change, self.caller)
 
     def precondition_for(self, key: Key) -> Precondition:
-        """What the headers require of an object. If-Match takes one ETag from a GET, or `*`; If-None-Match only `*`.
-        Raises BadRequest for other values."""
+        """What the headers require of an object. If-Match takes one ETag from a GET, or `*`. If-None-Match takes only
+        `*`. Raises BadRequest for other values."""
         match = self.http.headers.get("if-match")
         none_match = self.http.headers.get("if-none-match")
         if match is not None and none_match is not None:

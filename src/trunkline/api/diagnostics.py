@@ -44,7 +44,7 @@ Names = list[str] | None
 MAX_KEYS = 200
 
 ROWS_AT_ONCE = 50
-"""Status rows that are written before other work of the event loop gets its turn."""
+"""Status rows that are encoded before other work of the event loop gets its turn."""
 
 
 class Row(NamedTuple):
@@ -160,7 +160,7 @@ def _encode_document(document: Document, caller: Principal) -> Row:
 
 
 async def _encode_statuses(node: Node, keys: Sequence[Key]) -> list[Row]:
-    """The statuses of the objects that the node already answers with. Health checks continue in between."""
+    """The status rows of the objects that are already published. Health checks continue between batches of rows."""
     rows = []
     for number, (kind, name) in enumerate(keys, start=1):
         if number % ROWS_AT_ONCE == 0:

@@ -62,7 +62,7 @@ class _Scanner:
 
 
 def _documents(scanner: _Scanner) -> Iterator[RawDocument]:
-    """The documents in a JSON object whose members are lists, of which none is empty."""
+    """The documents in a JSON object whose members are non-empty lists."""
     unread_sections = set(SECTIONS)
     separator = scanner.punctuation("{")
     while separator != "}":

@@ -69,8 +69,8 @@ async def read_documents(node: ThisNode, caller: Caller, secrets: Secrets = True
 
 
 def _encode_documents(config: Config, caller: Principal, *, secrets: bool) -> memoryview:
-    """Encodes one object after the other: many at once would stop all other threads, and so delay health checks. It
-    uses a single buffer, because joining parts would take the memory of all objects several times."""
+    """Encodes the objects one by one: encoding many at once would stop all other threads, and so delay health checks.
+    All go into one buffer, because joining parts would need several copies of the whole text."""
     body = bytearray(b"{")
     for section, model in SECTIONS.items():
         is_unused = model is Maintenance and not config.maintenance  # earlier releases refuse unknown sections
@@ -107,7 +107,7 @@ async def plan_documents(request: Request, node: ThisNode, caller: Caller, prune
         return await respond_in_parts(result, etag=result.revision)
 
 
-# A route's `name` is the beginning of its operationId, from which clients are generated. So released names stay.
+# A route's `name` begins its operationId, which generated clients use. So a name stays once it is released.
 
 
 @router.add(

@@ -66,8 +66,8 @@ ERROR_RESPONSES: dict[int | str, dict[str, Any]] = {
     HTTPStatus.REQUEST_ENTITY_TOO_LARGE.value: {"description": "The body has more than 64 MiB.", "content": _BODY},
     **{status.value: {"description": error.__doc__, "content": _BODY} for error, status in STATUS.items()},
 }
-"""The error responses for OpenAPI. If they were models, FastAPI would build them again for each status of each route,
-which takes seconds. Only `/healthz/dns` names the model, which adds its schema."""
+"""The error responses for OpenAPI. They refer to ErrorBody by name: given the model, FastAPI would build it again for
+each status of each route, which takes seconds. Only `/healthz/dns` gives the model, so that its schema is defined."""
 
 
 def translate_errors(app: FastAPI) -> None:
@@ -131,7 +131,7 @@ async def _routing_error(request: Request, error: Exception) -> Response:
 
 
 def _methods_at(request: Request) -> list[str]:
-    """The methods of all routes with this path: each method is its own route, and the router reports only one."""
+    """The methods of all routes with this path: each method is its own route, and the router reports only one route."""
     methods: set[str] = set()
     for route in request.app.routes:
         match, _ = route.matches(request.scope)
@@ -176,7 +176,7 @@ class AccessLog:
         self.logins = 0
 
     def refused(self, address: str, error: errors.TrunklineError) -> None:
-        """Counts a refused request, and logs it if it had a token. The error names the token, and has no secret."""
+        """Counts a refused request, and logs it if it had a token. The error has the token's name, never its secret."""
         code = reason_of(error).code
         if code not in REFUSALS:
             return

@@ -24,10 +24,10 @@ from trunkline.lines.catalogue import DEFAULT, ancestors, canonical
 from trunkline.steering.choose import configured_lines
 
 EQUALITY_FIELDS = ("protocol", "type", "enabled", "state")
-"""Fields of filters that select objects with the same value in their field of that name."""
+"""Filter fields that select the objects whose field of the same name has the same value."""
 
 USAGE_FIELDS = (Pool.kind, Address.kind, Monitor.kind)
-"""Fields of filters that select the users of an object of that kind, direct or indirect."""
+"""Filter fields that name an object of that kind. They select the objects that use it, directly or indirectly."""
 
 Enabled = Annotated[bool | None, Query(description="only those that are enabled, or that are not")]
 OverrideState = Annotated[
@@ -57,7 +57,8 @@ class Filter:
             return True
         if isinstance(document, Address):
             return wanted in document.endpoint.casefold()
-        return "xn--" in document.name and wanted in unicode_name(document.name).casefold()
+        is_punycode = "xn--" in document.name
+        return is_punycode and wanted in unicode_name(document.name).casefold()
 
 
 @dataclass(frozen=True, slots=True)
@@ -166,8 +167,8 @@ def matching_keys(config: Config, kind: str, matching: Filter) -> Iterator[str]:
 
 
 def _with_line(config: Config, keys: Sequence[str], line: str) -> list[str]:
-    """The access domains that use the line or a part of it. Every line is a part of the default line, so that one
-    counts only where it is named."""
+    """The access domains that use the line or a part of it. Every line is a part of the default line, so the default
+    line selects only the access domains that name it."""
 
     def has_line(domain: AccessDomain) -> bool:
         lines = configured_lines(domain, config)

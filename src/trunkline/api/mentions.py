@@ -1,4 +1,4 @@
-"""The search in lists of statuses: by anything that a row says, not only by its name."""
+"""Searches lists of statuses by any text of a row, not only by its name."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ class _Term:
 
 
 class Search:
-    """Finds the rows that have one alternative of each of the `mentions`."""
+    """Finds the rows that match all `mentions`. A row matches a mention if it has one of the mention's alternatives."""
 
     def __init__(self, compiled: Compiled, mentions: Sequence[str]) -> None:
         self._compiled = compiled

@@ -29,11 +29,13 @@ from trunkline.results.status import StatusCount
 from trunkline.runtime.memory import Latest
 
 MAX_DOMAINS = 10_000
-"""Up to this many access domains, each has its own series. Of more, only those that are down and those with the most
-queries, unless all are requested: Prometheus waits ten seconds for a response."""
+"""Up to this many access domains, each has its own series. Above that, only those that are down and those with the most
+queries have one, unless all are requested. The reason is that Prometheus waits only ten seconds for a response."""
 
 FLOAT_EXACT_LIMIT = 2**53
-"""Whole numbers below it are exact in a float."""
+"""Whole numbers below this limit are exact in a float."""
+
+SECONDS_PER_DAY = 86400.0
 
 
 class Metrics:
@@ -76,7 +78,7 @@ class _CurrentMetrics(Collector):
     all_domains: bool
 
     def collect(self) -> Iterator[Metric]:
-        """The current value of every metric, except those of statuses."""
+        """The current value of every metric, except the status metrics of `_StatusMetrics`."""
         yield from self._dns()
         yield from self._xdp()
         counts = traffic(self.node.engine, time.time())
@@ -142,7 +144,7 @@ class _CurrentMetrics(Collector):
         yield counter("access_domain_queries", help_text, domains | others, "name", "type")
 
     def _loads(self) -> Iterator[Metric]:
-        """Of very many addresses or pools, only those with queries have a series."""
+        """The query rates of addresses and pools. If there are very many, only those with queries have a series."""
         loads = present_loads(self.node.recorder.meter, self.published, (), ())
         config = self.published.compiled.config
         for kind, names, kind_loads in (
@@ -186,7 +188,7 @@ class _CurrentMetrics(Collector):
         today = datetime.now(UTC).date()
         yield InfoMetricFamily("trunkline_line_table", "The line table in use.", {"version": node.table.version})
         days = {name: age_in_days(source, today) for name, source in node.table.sources.items()}
-        ages = {name: 86400.0 * age for name, age in days.items() if age is not None}
+        ages = {name: SECONDS_PER_DAY * age for name, age in days.items() if age is not None}
         help_text = "Age of the oldest data in the line table, by the date of its source or import."
         yield gauge("line_table_age_seconds", help_text, max(ages.values()) if ages else {})
         yield gauge("line_table_layer_age_seconds", "Age of the data of each layer.", ages, "layer")
@@ -208,7 +210,7 @@ class _CurrentMetrics(Collector):
 
 
 Values = float | Mapping[Any, float]
-"""The value of a metric without labels; otherwise its values by the label, or by the tuple of several labels."""
+"""A single value for a metric without labels. Otherwise a mapping to values, from a label or a tuple of labels."""
 
 
 def gauge(name: str, help_text: str, values: Values, *labels: str) -> Metric:
@@ -248,7 +250,7 @@ def _status_text(published: EngineState, node: Node) -> StatusText:
 
 
 def _is_published(node: Node) -> bool:
-    """Whether there are counts; see `status_counts`."""
+    """Whether the node has published answers. Before that, `status_counts` is empty."""
     try:
         return node.published is not None
     except NotReady:
@@ -287,7 +289,7 @@ class _StatusMetrics(Collector):
 
 
 def _in_service(name: str, config: Config) -> bool:
-    """Whether operators want this address to answer: an alert is for those that are down by themselves."""
+    """Whether operators want this address to answer. Only then is its failure worth an alert."""
     address = config.addresses[name]
     override = config.overrides.get(name)
     if address.mode == "manual" and override is None:

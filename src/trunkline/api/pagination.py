@@ -1,6 +1,6 @@
-"""Pages of long lists, in order of key: what is written meanwhile shifts no entry to another page.
+"""Pages of long lists, in order of key, so that a write between two requests shifts no entry to another page.
 
-The keys that a filter selects and the JSON of rows are kept: when a server fails, few of a thousand rows change.
+The keys that a filter selects and the JSON of rows are cached: when a server fails, few of a thousand rows change.
 """
 
 from __future__ import annotations
@@ -55,7 +55,7 @@ class Page:
     skip: Annotated[int, Query(ge=0, le=2**31, description="leave out so many entries")] = 0
 
     def first(self, keys: Sequence[str]) -> int:
-        """The index of its first entry in these sorted keys."""
+        """The index of the page's first entry in these sorted keys."""
         start = 0 if self.after is None else bisect_right(keys, self.after)
         return start + self.skip
 
@@ -72,7 +72,7 @@ class StatusPage(Page):
     ] = "key"
 
     def first(self, keys: Sequence[str]) -> int:
-        """The index of its first entry in these keys, which are in the requested order."""
+        """The index of the page's first entry in these keys, which are in the requested order."""
         if self.order == "key":
             return Page.first(self, keys)
         start = keys.index(self.after) + 1 if self.after in keys else 0
@@ -134,7 +134,7 @@ class SelectedKeys:
     async def find(
         self, state: object, filters: Hashable, search: Callable[[], Sequence[str]], size: int
     ) -> Sequence[str]:
-        """The keys that `search` returns for these filters. It is called again only if `state` is another object.
+        """The keys that `search` returns for these filters. They are cached until `state` is a different object.
 
         `size` is the number of objects to search.
         """

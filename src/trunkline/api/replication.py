@@ -220,7 +220,7 @@ async def take_line_table(
 
 
 def _refuse_unreadable(edits: Sequence[Edit], present: Config) -> None:
-    """Raises BadRequest for edits that this node could not read from its store: it would not start again."""
+    """Raises BadRequest for edits that this node could not read back from its store, which would prevent a restart."""
     try:
         require_distinct(edits)
         for edit in edits:

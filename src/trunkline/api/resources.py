@@ -78,7 +78,7 @@ class Resource:
         def patched(stored: Document) -> ParsedObject:
             return self._parse(bodies.merge_patch(stored.model_dump(mode="json"), patch), request.http)
 
-        # A large zone takes many seconds. So that is done before other changes have to wait for it.
+        # Patching a large zone takes many seconds, so it is done in advance, while other changes need not wait.
         known = request.node.config.documents.get(key)
         patched_ahead = None
         if isinstance(known, Zone) and known.is_large:
@@ -108,8 +108,8 @@ class Resource:
         return bodies.respond(result, status=201 if is_created else 200, etag=etag)
 
     def _name_in(self, request: Request) -> str:
-        """The name in the path; of an access domain with its type. Domain names may be in any case, with or without a
-        final dot."""
+        """The name in the path, followed by the record type for an access domain. Domain names may be in any case, with
+        or without a final dot."""
         name, *record_type = request.path_params.values()
         if self.model in (Zone, AccessDomain):
             name = name_in_path(name)

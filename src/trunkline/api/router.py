@@ -26,7 +26,7 @@ F = TypeVar("F", bound=Callable[..., Any])
 PREFIX = "/v1"
 
 FORWARDED_BY_REPLICAS = frozenset({"POST /nodes/promote"})
-"""Requests of admins that replicas forward to other nodes. A refusal does not suggest a replica's token for them."""
+"""Admins' requests that replicas forward to other nodes. A refusal of these suggests only an admin's token."""
 
 JSON = "application/json"
 
@@ -59,7 +59,7 @@ class V1Router(APIRouter):
     def add(
         self, route: str, roles: Set[Role], summary: str, body: Body | None = None, **options: Any
     ) -> Callable[[F], F]:
-        """The decorator for a route such as "GET /status". `options` are those of FastAPI.
+        """The decorator for a route such as "GET /status". `options` are passed on to FastAPI.
 
         The `roles` are checked before the body is read; `submit` checks which objects they may write. `body` describes
         the request for OpenAPI.
@@ -91,7 +91,7 @@ def allowed_routes(routes: Iterable[BaseRoute], role: Role) -> tuple[str, ...]:
 
 
 def schema_reference(model: type) -> dict[str, str]:
-    """The schema of a type that OpenAPI has already, because it is that of a response."""
+    """A reference to the schema of a type. OpenAPI defines that schema only if some response has the type."""
     return {"$ref": f"#/components/schemas/{model.__name__}"}
 
 
@@ -105,12 +105,12 @@ class LateRoute(APIRoute):
     Building all routes would take half of a node's start time and a fifth of its memory, and most nodes use few of
     them.
 
-    A part of `openapi_extra` may be a function that creates it, which is called then.
+    A value in `openapi_extra` may be a function, which is called when the route is built.
     """
 
     def __init__(self, path: str, endpoint: Callable[..., Any], **options: Any) -> None:
         self._options = options
-        # Only what lists of routes and `matches` read. `__getattr__` builds the route for everything else.
+        # Only the attributes that lists of routes and `matches` read are set. Reading any other builds the route.
         self.path = path
         self.endpoint = endpoint
         self.methods = set(options["methods"] or ["GET"])
@@ -120,8 +120,8 @@ class LateRoute(APIRoute):
         self.roles: list[Role] = extra.get("x-roles", [])
 
     def __getattr__(self, name: str) -> Any:
-        """Called for an attribute that is not set, so before the route is built."""
-        if name == "_options" or "app" in vars(self):
+        """Builds the route when an attribute is read that is not set yet."""
+        if name == "_options" or "app" in vars(self):  # a route that is built has `app`
             raise AttributeError(name)
         extra = self._options["openapi_extra"]
         extra = {part: content() if callable(content) else content for part, content in extra.items()}

@@ -129,7 +129,7 @@ for _model in (Monitor, Address, Pool, AccessDomain):
 
 
 async def _page_with_rates(request: Request, node: Node, selection: DomainPage, keys: Sequence[str]) -> Response:
-    """Rates change all the time, so neither their order nor these rows are cached."""
+    """A page of access domains with their query rates. Rates change all the time, so nothing here is cached."""
     config = node.compiled_config
     counted = await asyncio.to_thread(node.recorder.meter.read)
     queries: Counter[str] = Counter()

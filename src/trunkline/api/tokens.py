@@ -29,7 +29,7 @@ router = V1Router("tokens")
 
 
 MAX_EXPIRES = 250_000_000_000
-"""Seconds since the epoch, in the year 9892. Larger values are probably milliseconds."""
+"""The latest expiry, in seconds since the epoch: the year 9892. Larger values are probably milliseconds."""
 
 
 class NewToken(Part):
