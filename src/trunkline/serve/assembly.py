@@ -82,7 +82,7 @@ def run(
 def _create_node(settings: Settings, engine: Engine, *, takes_over: bool, answering: bool) -> Node:
     host = socket.gethostname()
     tables = LineTables(settings.state / "lines")
-    is_alone = not (settings.follow or settings.store)  # others get the table of the nodes that they join
+    is_alone = not (settings.follow or settings.store)  # a node that joins other nodes gets their line table
     if is_alone and not (settings.state / STORE).exists() and not (settings.state / "lines").exists():
         tables.begin_with_provinces()
     return Node(
@@ -128,7 +128,7 @@ def _share(settings: Settings, url: str) -> Share:
 
 
 def _url_for_others(url: str, follow: str) -> str:
-    """The URL that other nodes can use, or an empty text. A loopback address helps only nodes on the same machine."""
+    """The URL that other nodes can use, or an empty text. A loopback URL is of use only to nodes on this machine."""
     return url if not is_local(url) or is_local(follow) else ""
 
 

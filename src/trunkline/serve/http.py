@@ -1,5 +1,5 @@
-"""The HTTP server of a node: uvicorn with another way to handle signals and to stop, and with limits on connections,
-because health checks need file descriptors too."""
+"""The HTTP server of a node: uvicorn, except that the process handles signals and stops the server. Connections are
+limited, because health checks need file descriptors too."""
 
 from __future__ import annotations
 
@@ -26,8 +26,7 @@ from trunkline.serve.listening import BACKLOG
 _DESCRIPTORS, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
 
 MAX_CONNECTIONS = min(256, _DESCRIPTORS // 4) if _DESCRIPTORS > 0 else 256
-"""Simultaneous connections: a quarter of the usual 1,024 file descriptors, so that health checks always find a free
-one."""
+"""Simultaneous connections: a quarter of the usual 1,024 file descriptors, so that enough remain for health checks."""
 
 IDLE_TIMEOUT = 10.0
 """Seconds for a client to send the headers of a request, or to read more of a response. uvicorn alone has no limit."""
@@ -109,14 +108,14 @@ class HttpServer(uvicorn.Server):
 
 
 class Connection(H11Protocol):
-    """A connection that is closed when it is idle for too long, or when it is idle and a new one needs its place."""
+    """A connection that is closed when it has been idle for too long, or earlier to make room for a new connection."""
 
     idle_since: float
     """When the connection was opened or its last response was complete, on the event loop's clock."""
 
     def connection_made(self, transport: asyncio.Transport) -> None:  # type: ignore[override]  # as uvicorn has it
-        """Accepts the connection. Above the limit it closes the one that has been idle longest, or this one if none is
-        idle."""
+        """Accepts the connection. Above MAX_CONNECTIONS, the connection that has been idle longest is closed; if none
+        is idle, the new connection is closed."""
         super().connection_made(transport)
         self.idle_since = self.loop.time()
         open_connections = [other for other in self.connections if isinstance(other, Connection) and not other.is_gone]
@@ -160,8 +159,8 @@ class Connection(H11Protocol):
     ) -> None:
         """Closes the connection if nothing has happened since the previous check.
 
-        At that check, `former_request` was its request, `was_answered` whether that had its response, and
-        `former_unsent` the number of bytes that were not sent yet.
+        The arguments describe that check: the connection's request, whether the request had its response, and the
+        number of bytes that were not sent yet.
         """
         if self.is_gone:
             return

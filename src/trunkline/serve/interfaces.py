@@ -15,16 +15,16 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from ipaddress import IPv4Address, IPv6Address, ip_address
 
-_MESSAGE = struct.Struct("=IHHII")
-_ATTRIBUTE = struct.Struct("=HH")
-_LINK = struct.Struct("=xxHII4x")
-_ADDRESS = struct.Struct("=xxBx4x")
+_MESSAGE = struct.Struct("=IHHII")  # nlmsghdr: size, type, flags, sequence number, port id
+_ATTRIBUTE = struct.Struct("=HH")  # rtattr: size, type
+_LINK = struct.Struct("=xxHII4x")  # ifinfomsg: hardware type, index, flags
+_ADDRESS = struct.Struct("=xxBx4x")  # ifaddrmsg: flags
 
 RTM_GETLINK = 18
 RTM_GETADDR = 22
 NLMSG_ERROR = 2
 NLMSG_DONE = 3
-REQUEST_ALL = 0x301
+REQUEST_ALL = 0x301  # NLM_F_REQUEST | NLM_F_DUMP
 IFLA_ADDRESS = 1
 IFLA_IFNAME = 3
 IFLA_MTU = 4
@@ -58,9 +58,11 @@ IEEE_802_1Q = b"\x81\x00"
 class Link:
     """An interface. `hardware` is its Ethernet address, empty if it has none.
 
-    `master` is the index of the bond or bridge that it is part of. A VLAN interface has the number of its `vlan`, and
-    the index of the `parent` that carries its frames. Each is 0 if there is none. `kind` is the type of a virtual
-    interface, such as "bond", and empty for a network card. `has_filter` says whether an XDP program is attached.
+    `master` is the index of the bond or bridge that it is part of. For a VLAN interface, `vlan` is the VLAN id and
+    `parent` the index of the interface that carries its frames. Each of the three is 0 if there is none.
+
+    `kind` is the type of a virtual interface, such as "bond", and empty for a network card. `has_filter` says whether
+    an XDP program is attached.
     """
 
     index: int
@@ -124,13 +126,13 @@ def changes() -> socket.socket:
 
 def queues(name: str) -> int:
     """The number of the interface's queues that both receive and send."""
-    *_, receiving, sending, _, combined = _ethtool(name, ETHTOOL_GCHANNELS, 8)
+    *_, receiving, sending, _, combined = _ethtool(name, ETHTOOL_GCHANNELS, numbers=8)
     return max(1, combined + min(receiving, sending))
 
 
 def removes_vlan_tags(name: str) -> bool:
     """Whether the interface removes tags from frames before a filter sees them."""
-    (flags,) = _ethtool(name, ETHTOOL_GFLAGS, 1)
+    (flags,) = _ethtool(name, ETHTOOL_GFLAGS, numbers=1)
     return bool(flags & ETH_FLAG_RXVLAN)
 
 
@@ -147,6 +149,7 @@ def _ethtool(name: str, command: int, numbers: int) -> list[int]:
 
 
 def _request_all(kind: int, length: int) -> Iterator[bytes]:
+    """Sends a netlink request for all interfaces or addresses, with a body of `length` zeros. Yields the replies."""
     with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, socket.NETLINK_ROUTE) as kernel:
         kernel.send(_MESSAGE.pack(_MESSAGE.size + length, kind, REQUEST_ALL, 1, 0) + bytes(length))
         while True:
@@ -180,4 +183,5 @@ def _number(attributes: dict[int, bytes], kind: int) -> int:
 
 
 def _aligned(size: int) -> int:
+    """The size, rounded up to a multiple of four bytes."""
     return (size + 3) & ~3

@@ -45,7 +45,8 @@ def bind_dns(engine: Engine, addresses: Sequence[tuple[str, int]], threads: int)
 
 
 def _bind_free(engine: Engine, port: int, threads: int) -> list[tuple[str, int]]:
-    """Binds all addresses, or else each one that is free. Raises AddressInUse if other programs leave only loopback."""
+    """Binds the wildcard address, or else each address of this machine on which the port is free. Raises AddressInUse
+    if the port is free only on loopback."""
     try:
         return engine.bind(read_dns([f"*:{port}"]), threads=threads)
     except AddressInUse:
@@ -88,8 +89,8 @@ def bind_http(address: tuple[str, int], option: str = "--http") -> Iterator[sock
 
 @contextmanager
 def bind_unix_socket(path: Path, owner: Identity | None, backlog: int) -> Iterator[socket.socket]:
-    """A socket that listens on the path until the block ends. It replaces the file of a process that was killed. Raises
-    AddressInUse."""
+    """A socket that listens on the path until the block ends. A socket file left by a killed process is replaced.
+    Raises AddressInUse."""
     with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as listener:
         remove_unused_socket(path)
         try:

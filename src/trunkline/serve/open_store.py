@@ -58,21 +58,22 @@ async def _start(store: ReplicatedStore, settings: Settings) -> bool:
 
 
 def connect(settings: Settings, url: str) -> RemoteNode:
-    """A client for the node at that URL. All nodes accept the token for the first primary, and the tokens of each
-    other's state folders."""
+    """A client for the node at that URL. It uses the token of --follow, or else the token of the state folder: every
+    node accepts the token for the first primary, and the state folder tokens of all other nodes."""
     secret = settings.follow_token or local_secret(settings.state / TOKEN)
     return RemoteNode(url, secret, settings.process)
 
 
 def _is_new(path: Path) -> bool:
-    """Whether no node has saved anything in this folder. Otherwise a new, empty store would hide that one was lost."""
+    """Whether no node has saved anything in this folder. In a used folder, a new, empty store would hide the loss of
+    the old store."""
     return not any(path.with_name(name).exists() for name in (SNAPSHOT, DOCUMENTS))
 
 
 async def _refuse_taken_name(store: Store, settings: Settings) -> None:
-    """Raises StoreUnreadable if a running node has the name of this new one, whose token would replace that node's.
+    """Raises StoreUnreadable if a running node has the name of this new node, which would replace that node's token.
 
-    A node that replaces a lost one at the same URL reaches itself at that URL, and refuses no token while it starts.
+    A node that replaces a lost node at the same URL passes: it reaches itself, and refuses no token while it starts.
     """
     nodes = (await store.read(ClusterNode.kind)).documents
     url = next((node.body["url"] for node in nodes if node.key == settings.place), "")

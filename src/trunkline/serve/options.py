@@ -1,7 +1,7 @@
 """Start options that several commands share, and the readers of all start options. Each reader raises a usage error for
 a value that cannot be used.
 
-Imports what is slow to load only where it is needed: a client must start quickly.
+Modules that load slowly are imported only where they are needed: a client must start quickly.
 """
 
 from __future__ import annotations
@@ -202,8 +202,8 @@ def read_destinations(allowed: list[str] | None, denied: list[str] | None) -> De
 
 
 def read_place(text: str | None, *, alone: bool) -> str:
-    """The name of the node's location. Each of several nodes needs a name, by default its host name; a usage error if
-    that is not a valid name."""
+    """The name of the node's location. In a cluster the default is the host name; a usage error if the name is not
+    valid."""
     if alone:
         return text or "here"
     from trunkline.documents.document import NAME
@@ -233,7 +233,7 @@ def read_tls(certificate: Path | None, key: Path | None, client_ca: Path | None)
 
 
 def console_tls(tls: TlsFiles | None, https: str | None, console: tuple[str, int] | None) -> TlsFiles | None:
-    """The certificate of the node's console: a console on loopback has none, because certificates are for other names.
+    """The certificate of the node's console. A console on loopback has none: the certificate is for other names.
 
     A usage error if `https` has no certificate, or if nothing uses the certificate.
     """
@@ -295,8 +295,9 @@ def read_ascii(text: str) -> str:
 
 
 def _address_port_hint(host: str, port: str) -> str:
-    """The reason, if it is an obvious one. Host names are refused, because their addresses may change while the node
-    runs."""
+    """Why the text is not ADDRESS:PORT, if that is obvious. Host names are refused, because their addresses may change
+    while the node runs."""
     if port.isdecimal() and int(port) > MAX_PORT:
         return f": a port is at most {MAX_PORT}"
-    return ": write an IP address, not a name" if re.fullmatch(r"[\w.-]*[a-zA-Z][\w.-]*", host) else ""
+    is_host_name = re.fullmatch(r"[\w.-]*[a-zA-Z][\w.-]*", host)
+    return ": write an IP address, not a name" if is_host_name else ""

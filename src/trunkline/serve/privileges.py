@@ -60,7 +60,7 @@ def _group_id(group: str) -> int:
 
 
 def _groups(user: pwd.struct_passwd, group: int) -> tuple[int, ...]:
-    """The supplementary groups of the user, without root's."""
+    """The supplementary groups of the user, without the group root."""
     return tuple(group_id for group_id in os.getgrouplist(user.pw_name, group) if group_id != 0)
 
 
@@ -93,7 +93,7 @@ def drop_xdp_capabilities() -> None:
     monitors may need it.
     """
     libc = ctypes.CDLL(None)
-    header = (ctypes.c_uint32 * 2)(CAPABILITY_VERSION_3, 0)
+    header = (ctypes.c_uint32 * 2)(CAPABILITY_VERSION_3, 0)  # 0: the calling thread
     sets = (ctypes.c_uint32 * 6)()  # effective, permitted and inheritable: the low halves, then the high ones
     if os.geteuid() != 0 and libc.capget(header, sets) == 0:
         for capability in (CAP_NET_ADMIN, CAP_IPC_LOCK, CAP_PERFMON, CAP_BPF):

@@ -72,7 +72,7 @@ def _handle_early_signals(engine: Engine) -> None:
     that has just started need not be replaced.
 
     SIGTERM does not raise SystemExit, which could be lost: Python ignores exceptions in callbacks for deleted objects,
-    and each import has one.
+    and each import runs such a callback.
     """
 
     def end(*_: object) -> None:
@@ -106,7 +106,7 @@ def _open_ports(
 def _open_optional(
     address: tuple[str, int] | None, inherited: int | None, option: str
 ) -> Iterator[socket.socket | None]:
-    """Another socket for HTTP, if there is to be one: the inherited one, or a new one."""
+    """The socket for --https or --metrics: None without that option, else the inherited socket or a new one."""
     if address is None:
         yield None
     elif inherited is not None:
@@ -129,7 +129,7 @@ def serve_saved_snapshot(engine: Engine, state: Path) -> bool:
     """Starts the engine with the saved snapshot, if that has the current documents, line table and health. Returns
     whether the engine was started.
 
-    A missing or damaged file is no error here: the node reads it again and reports it.
+    A missing or damaged file is not an error here: the node reads the file again and reports the damage.
     """
     try:
         first_line, *_, last_line, _ = (state / "state.jsonl").read_bytes().split(b"\n")
@@ -163,7 +163,7 @@ def load_node() -> Callable[..., None]:
 
 
 def import_without(optional: str, module: str) -> None:
-    """Imports a module as if the package `optional` were not installed. Later imports find both."""
+    """Imports a module as if the package `optional` were not installed. The package can still be imported later."""
     loaded = sys.modules.get(optional)
     sys.modules[optional] = None  # type: ignore[assignment]  # `import` raises ImportError for it
     try:
@@ -186,7 +186,7 @@ def _revision(state: Path) -> int:
 
 
 def _line_table(lines: Path) -> int:
-    """The number of the line table in use; 0, the built-in one, if there is no file."""
+    """The number of the line table in use. Without a file it is 0, the built-in table."""
     try:
         return int(json.loads((lines / "in_use.json").read_bytes())["current"])
     except FileNotFoundError:

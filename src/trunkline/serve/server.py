@@ -38,11 +38,11 @@ DRAIN_TIMEOUT = 0.3
 for the store, and its client sends it again."""
 
 CERTIFICATE = "certificate"
-"""The code of the problem that a certificate cannot be read, or ends soon."""
+"""The code of the problem that a certificate cannot be read, or expires soon."""
 
 
 class Sharing(Protocol):
-    """What a node does with others that share its documents."""
+    """A node's exchange with the other nodes that share its documents."""
 
     async def run(self) -> None:
         """Runs until cancelled."""
@@ -50,7 +50,7 @@ class Sharing(Protocol):
 
 
 Share = Callable[[Node, Members], Sharing]
-"""Creates the exchange with the other nodes (`members`)."""
+"""Creates the exchange from a node and the members of its cluster."""
 
 INIT_PID = 1
 """The process id of a container's first process: when it exits, the kernel ends all others."""

@@ -17,8 +17,8 @@ DEFAULT_DNS = "127.0.0.1:5300"
 class Settings:
     """The parameters are the options of `trunkline serve`, the attributes their values. Nothing changes them.
 
-    `dns`, `http`, `https`, `console` and `metrics` are (address, port) to listen on; port 0 is any free one, None is no
-    server. `http` can also be the path of a Unix socket.
+    `dns`, `http`, `https`, `console` and `metrics` are (address, port) to listen on. Port 0 means any free port, and
+    None means no server. `http` can also be the path of a Unix socket.
     `tls` is the certificate for `https`. `console_tls` is the console's certificate; without one it uses plain HTTP.
     `identity` is the user to run as once the ports are open.
     `references` are (address, port or None), see trunkline.probes.prober.Reference.

@@ -38,7 +38,8 @@ class Systemd:
         if not self.address:
             return
         lines = "\n".join(f"{name}={_on_one_line(value)}" for name, value in variables.items())
-        path = "\0" + self.address[1:] if self.address.startswith("@") else self.address
+        is_abstract = self.address.startswith("@")
+        path = "\0" + self.address[1:] if is_abstract else self.address
         with suppress(OSError), socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as connection:
             connection.setblocking(False)
             connection.sendto(lines.encode(), path)

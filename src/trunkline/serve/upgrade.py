@@ -33,10 +33,10 @@ SERVING = "answering"
 OWNER = "yours"
 
 START_TIMEOUT = 120.0
-"""Seconds that a new process has until it serves; it usually needs one or two."""
+"""Seconds within which a new process must serve; it usually needs one or two."""
 
 STOP_TIMEOUT = 5.0
-"""Seconds that a new process that failed has to exit, and again after SIGTERM."""
+"""Seconds to wait for a failed new process to exit: once by itself, and once more after SIGTERM."""
 
 
 class UpgradeFailed(Exception):
@@ -58,7 +58,7 @@ class ProcessChannel:
 
     def send(self, message: str) -> None:
         """Sends a message. If the other process has ended, the next `receive` shows it."""
-        if not self._writer.is_closing():  # uvloop closes it when the other was killed, and then refuses to write
+        if not self._writer.is_closing():  # if the other process was killed, uvloop closes the writer and would raise
             self._writer.write(f"{message}\n".encode())
 
     async def receive(self) -> str:

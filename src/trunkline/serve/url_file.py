@@ -28,8 +28,8 @@ def local_url(http: tuple[Any, ...] | str) -> str:
 
 
 def _reachable(host: str) -> str:
-    """The address to connect to; a loopback address for a node that listens on all. Many containers have no ::1, and a
-    socket for all IPv6 addresses takes IPv4 too."""
+    """The address to connect to: a loopback address if the node listens on all addresses. Many containers have no ::1;
+    127.0.0.1 works there, because a socket for all IPv6 addresses accepts IPv4 too."""
     if host == "::":
         with suppress(OSError), socket.socket(socket.AF_INET6) as test:
             test.bind(("::1", 0))
@@ -38,8 +38,8 @@ def _reachable(host: str) -> str:
 
 
 class UrlFile:
-    """The file of one node, valid while it is locked. `lock` is the file descriptor of the lock, None while another
-    node uses the folder. A hot upgrade passes it on to the new process, so that the file stays valid."""
+    """The URL file of one node, valid while it is locked. `lock` is the file descriptor of the lock, None while another
+    node uses the folder. A hot upgrade passes the lock on to the new process, so that the file stays valid."""
 
     def __init__(self, state: Path, url: str, lock: int | None = None) -> None:
         self.lock = lock
@@ -71,7 +71,7 @@ class UrlFile:
                 await asyncio.sleep(RETRY_DELAY)
 
     def _claim(self) -> int:
-        """Writes the file and returns its lock, taken before the file has its name. Raises OSError."""
+        """Writes the file and returns its lock. The file is locked before it gets its final name. Raises OSError."""
         path = self._state / URL_FILE
         with self._folder_locked():
             if _is_in_use(path):

@@ -20,7 +20,7 @@ PROBLEM = "xdp"
 """The code of the problem that an interface is served through sockets."""
 
 ZERO_COPY_MTU = 1500
-"""With zero copy, all traffic of an interface is received into the engine's frames, which hold no jumbo frame."""
+"""The largest MTU for zero copy. Then all traffic arrives in the engine's frames, too small for jumbo frames."""
 
 UPDATE_INTERVAL = 5.0
 """Seconds between two updates while the kernel reports no change."""
@@ -93,8 +93,8 @@ class XdpInterfaces:
         return None
 
     def update(self) -> Reason | None:
-        """Has the engine take the queries to the machine's current addresses. Returns why it takes none from some
-        interfaces."""
+        """Has the engine take the queries to the machine's current addresses. If the engine cannot use some interfaces,
+        returns the reason."""
         failures = dict(self._failures)
         for attached in self._engine.xdp_sockets():
             try:
@@ -140,7 +140,7 @@ class XdpInterfaces:
                 with suppress(OSError):  # a timeout, or more changes than the socket holds
                     await asyncio.wait_for(asyncio.get_running_loop().sock_recv(changes, 1), UPDATE_INTERVAL)
                 await asyncio.sleep(MIN_UPDATE_INTERVAL)
-                with suppress(OSError):
+                with suppress(OSError):  # discards the waiting messages: one update covers them all
                     while changes.recv(1):
                         pass
 
