@@ -1,5 +1,5 @@
-"""Where this process connects: permitted networks, and URLs on this machine, to which tokens may be sent without
-encryption.
+"""Where this process may connect: the permitted networks. Also recognises URLs on this machine, to which tokens may be
+sent without encryption.
 
 Every user who may write a monitor or a contact group chooses what this machine connects to. So the networks are start
 options of the process, not documents. The metadata services of clouds, which give credentials to any program on the
@@ -31,7 +31,7 @@ GROUPS = {
     "loopback": ("127.0.0.0/8", "0.0.0.0/8", "::1/128", "::/128"),
     "private": ("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7"),
 }
-"""Names for networks. Linux connects to itself for 0.0.0.0 and ::."""
+"""Names for groups of networks. 0.0.0.0 and :: count as loopback, because Linux connects them to this machine."""
 
 _DENIED_NETWORKS = tuple(map(ip_network, DENIED_BY_DEFAULT))
 _NAT64 = ip_network("64:ff9b::/96")
@@ -48,7 +48,7 @@ def read_networks(text: str) -> tuple[Network, ...]:
 class Destinations:
     """The rules: the smallest network that contains an address decides.
 
-    If the same network is in both options, it is denied. All other addresses are allowed.
+    A network that is in both `allowed` and `denied` is denied. An address that no rule covers is allowed.
     """
 
     allowed: tuple[Network, ...] = ()
@@ -72,7 +72,7 @@ def _network_that_denies(destinations: Destinations, address: str) -> Network | 
 
 
 def _denial(destinations: Destinations, address: IPv4Address | IPv6Address) -> Network | None:
-    """The smallest network that contains the address, if it is denied. Of equal networks, the later rule decides."""
+    """The smallest network that contains the address, if it is denied. For equal networks, the later rule decides."""
     rules = (_DENIED_NETWORKS, True), (destinations.allowed, False), (destinations.denied, True)
     longest_prefix = 0
     denial = None

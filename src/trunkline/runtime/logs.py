@@ -33,7 +33,7 @@ QUERIES = "trunkline.queries"
 """The logger of the query log. Its lines are always JSON, and contain its name."""
 
 LIMIT_INTERVAL = 600.0
-"""Seconds in which `LogLimit` allows the same line once."""
+"""Seconds during which `LogLimit` allows each line only once."""
 
 MAX_LINES = 100
 """Different lines that `LogLimit` allows in each interval."""
@@ -70,7 +70,7 @@ def set_up_logs(form: str) -> None:
 
 
 def is_journal() -> bool:
-    """Whether standard error leads to journald. The variable alone does not say so: child processes inherit it."""
+    """Whether standard error leads to journald. JOURNAL_STREAM alone is no proof: child processes inherit it."""
     with suppress(OSError):
         file = os.fstat(sys.stderr.fileno())
         return os.environ.get("JOURNAL_STREAM") == f"{file.st_dev}:{file.st_ino}"
@@ -136,6 +136,7 @@ class _StandardError:
                 sys.stderr.write(text[start : start + MAX_WRITE_SIZE])
                 sys.stderr.flush()
 
+    # The numbers are the priorities of syslog(3).
     debug = partialmethod(_write, 7)
     info = partialmethod(_write, 6)
     warning = partialmethod(_write, 4)

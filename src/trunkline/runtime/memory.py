@@ -14,8 +14,8 @@ T = TypeVar("T")
 
 GC_THRESHOLDS = (10_000, 4, 250)
 """The thresholds of gc.set_threshold(). A collection stops all threads, also health checks. With these values almost
-all take 1 to 5 ms, because they search only new objects. With the defaults, 700, 10 and 10, applying many documents
-would spend a third of its time on garbage collection."""
+all collections take 1 to 5 ms, because they search only new objects. With the defaults (700, 10, 10), applying many
+documents would spend a third of its time on garbage collection."""
 
 
 M_MMAP_THRESHOLD = -3
@@ -23,7 +23,7 @@ M_MMAP_THRESHOLD = -3
 
 
 LARGE_BLOCK_BYTES = 256 * 1024
-"""Bytes from which a block gets memory pages of its own."""
+"""The size from which an allocated block gets memory pages of its own."""
 
 
 def collect_rarely() -> None:
@@ -44,7 +44,7 @@ def tune_gc() -> None:
 def ignore_present_objects() -> None:
     """Lets the garbage collector ignore all objects that exist now.
 
-    Call this after very many were created that are kept, such as 100,000 documents. They are still freed when nothing
+    Call this after creating very many long-lived objects, such as 100,000 documents. They are still freed when nothing
     refers to them, unless they refer to each other.
     """
     gc.freeze()
@@ -54,7 +54,7 @@ def ignore_present_objects() -> None:
 def gc_paused() -> Iterator[None]:
     """Switches the garbage collector off while a command creates very many objects that it keeps.
 
-    It would search them again and again. Can be used as a decorator.
+    The collector would search them again and again. Can be used as a decorator.
     """
     was_enabled = gc.isenabled()
     gc.disable()
@@ -76,14 +76,14 @@ def return_large_blocks() -> None:
 
 
 class Latest(Generic[T]):
-    """Caches the last result as long as it follows from the same objects, because comparing their contents would take
-    longer. Thread-safe."""
+    """Caches the last result for as long as its inputs are the same objects. Inputs are compared by identity, because
+    comparing their contents would take longer. Thread-safe."""
 
     def __init__(self) -> None:
         self._cached: tuple[tuple[object, ...], T] | None = None
 
     def of(self, basis: tuple[object, ...], find: Callable[[], T]) -> T:
-        """What `find` returns for these objects."""
+        """The result of `find`, which is called only if an object in `basis` differs from the last call."""
         cached = self._cached
         if cached is not None:
             cached_basis, result = cached

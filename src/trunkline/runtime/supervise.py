@@ -1,4 +1,4 @@
-"""Restarts loops after an internal error, so that it does not stop the other loops of the process."""
+"""Restarts a loop after an internal error, so that the error does not stop the other loops of the process."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ async def restart_on_error(loop: Callable[[], Awaitable[None]], name: str) -> No
 
 
 def note_internal_error(work: str, error: Exception) -> Reason:
-    """Logs an error in the work for one of many objects, which must not stop the others, and returns its reason."""
+    """Logs an internal error and returns it as a reason. For work on one object that must not stop work on others."""
     log.error(f"internal error in {work}; everything else continues", exc_info=error)
     return internal_error(error)
 

@@ -1,6 +1,6 @@
 """Runs blocking calls in threads, and decides which work may delay other work.
 
-Python runs one thread at a time: each further one that computes delays the event loop, and so health checks.
+Python runs one thread at a time: each additional thread that computes delays the event loop, and so health checks.
 """
 
 from __future__ import annotations
@@ -70,7 +70,7 @@ def in_daemon_thread(call: Callable[P, T], *args: P.args, **kwargs: P.kwargs) ->
 
 
 def yield_to_other_threads() -> None:
-    """Gives the current thread the lowest priority, for work that is not awaited and that Python does not compute."""
+    """Gives the current thread the lowest priority. Use it for work that runs outside Python and is not awaited."""
     with suppress(OSError):
         os.setpriority(os.PRIO_PROCESS, threading.get_native_id(), LOWEST_PRIORITY)
 

@@ -50,8 +50,8 @@ class Certificate:
             raise PrivilegeError(self._reason(error)) from None
 
     async def follow(self, report: Callable[[Reason | None], None]) -> None:
-        """Reads the files again when they change, until it is cancelled. Reports each second what is wrong with them,
-        or None."""
+        """Reads the files again whenever they change, until cancelled. Each second it calls `report` with their
+        problem, or with None."""
         path = self._files.certificate
         begins, ends = await asyncio.to_thread(validity, path)
         while True:
@@ -97,6 +97,6 @@ def validity(path: Path) -> tuple[float, float]:
 
     try:
         certificate = x509.load_pem_x509_certificate(path.read_bytes())
-    except (OSError, ValueError):  # it was replaced again, or the module is stricter than OpenSSL, which accepted it
+    except (OSError, ValueError):  # the file was replaced again, or `cryptography` refuses what OpenSSL accepted
         return 0.0, float("inf")
     return certificate.not_valid_before_utc.timestamp(), certificate.not_valid_after_utc.timestamp()

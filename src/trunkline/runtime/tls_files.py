@@ -1,4 +1,4 @@
-"""The files of a server's certificate: a start option, which is read before TLS is loaded."""
+"""The files of a server's certificate. They are start options, which are read before the TLS modules are loaded."""
 
 from __future__ import annotations
 
