@@ -39,12 +39,12 @@ def with_reports(node: Node, assignments: Assignments) -> Assignments:
 def accept_reports(node: Node, sent: Reports, *, pass_on: bool = True) -> AcceptedReports:
     """Accepts the reports of an agent, and raises as `assignments_for` does.
 
-    Reports on checks that its location does not run, or on a former endpoint, are ignored.
+    Reports are ignored if the agent's location does not run the check, or if they are about a former endpoint.
     """
     _require_agent(node, sent.place)
     reports = list(_reports(node, sent, time.time()))
     node.take_reports(reports, pass_on=pass_on)
-    if pass_on:  # otherwise they come from another node, which may have had them for a long time
+    if pass_on:  # otherwise another node has relayed the reports, and may have had them for a long time
         note_contact(node, sent.place)
     return AcceptedReports(len(reports), len(sent.reports) - len(reports))
 
@@ -55,7 +55,7 @@ def note_contact(node: Node, location: str) -> None:
 
 
 def location_statuses(node: Node) -> dict[str, LocationStatus]:
-    """Every location by name: the configured ones, and those of all nodes, which need no object."""
+    """Every location by name: the configured locations, and the location of each node, which needs no object."""
     config = node.config
     locations = {name: Location(name=name) for name in (node.place, *config.nodes)}
     locations.update(config.location_documents)

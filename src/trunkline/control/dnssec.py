@@ -22,7 +22,7 @@ from trunkline.results.security import KeyStatus, ZoneSigningStatus
 from trunkline.runtime.threads import off_loop
 
 DEFAULT_DS_TTL = 86_400
-"""Seconds that caches may keep a DS record that the parent has deleted, if its TTL is unknown. Most parents use it."""
+"""The TTL of a DS record that the parent has deleted, if the real TTL is unknown. Most parents use this value."""
 
 
 class Retirement(NamedTuple):
@@ -69,11 +69,11 @@ def roll_key(name: str) -> Change:
 
 
 async def retire_old_key(node: Node, name: str, lookup: parent_zone.Lookup) -> Retirement:
-    """Lets the old key be deleted when no cache needs it any more: when the old DS record has expired in the caches,
-    and also the records that were cached before the new key signed them (RFC 7583 sections 3.2.2 and 3.3.1).
+    """Schedules the deletion of the old key for when no cache needs it any more. By then the old DS record has expired
+    in the caches, and so have the records that only the old key signed (RFC 7583 sections 3.2.2 and 3.3.1).
 
-    Queries every server of the parent zone. Raises DocumentError while one of them has the old DS record or lacks the
-    new one, or if none answers; and NotFound.
+    Queries every server of the parent zone. Raises DocumentError if none of them answers, or while one has the old DS
+    record or lacks the new one. Raises NotFound for an unknown zone.
     """
     keys = _signed_with(node.config, name)
     if len(keys.keys) == 1:

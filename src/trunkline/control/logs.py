@@ -36,14 +36,14 @@ from trunkline.store.json_object import fields_of
 T = TypeVar("T", bound=Logged)
 
 MAX_NAMES_PER_MOMENT = 500
-"""Access domains that are listed for a moment. Each of its changes gets an equal share."""
+"""Access domains that are listed for one moment. The number is divided equally among the moment's changes."""
 
 
 class _Log(NamedTuple):
     name: str
     adapter: TypeAdapter[Any]
     sentence_fields: Mapping[str, str]
-    """Field with a reason → field with that reason as a sentence. Entries of earlier releases have only the latter."""
+    """For each field with a reason, the field with its sentence. Entries of earlier releases have only the sentence."""
 
 
 _LOGS: Mapping[type[Logged], _Log] = {
@@ -146,7 +146,8 @@ async def history(node: Node, *, reader: Role, changes: int | None = None, **fil
 
 
 def _without_equal_fields(change: RecordedChange) -> RecordedChange:
-    """Required fields stay, so that the objects are valid, and the defaults of missing fields are known."""
+    """The change with only the fields that differ, and the required fields. These keep the objects valid, so that the
+    defaults of missing fields are known."""
     if change.before is None or change.after is None:
         return change
     all_names = change.before.keys() | change.after.keys()

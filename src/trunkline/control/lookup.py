@@ -29,8 +29,11 @@ def read_parameter(name: str, read: Callable[[str], T], text: str) -> T:
 
 
 def find_key(config: Config, kind: str, text: str) -> str:
-    """The key of an object: a domain name in any spelling, an access domain without its type, an address by its
-    endpoint. If nothing matches, the text itself; raises DocumentError if several match."""
+    """The key of the object that the text means. The text may be a domain name in any spelling, an access domain
+    without its type, or the endpoint of an address.
+
+    Returns the text itself if nothing matches; raises DocumentError if several objects match.
+    """
     if (kind, text) in config.documents:
         return text
     try:

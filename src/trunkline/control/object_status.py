@@ -111,11 +111,11 @@ def pool(node: Node, name: str) -> PoolStatus:
 
 
 def domain_dependencies(node: Node, key: str) -> tuple[object, ...] | None:
-    """Objects that the status of an access domain depends on: while they are identical, so is the status. None if
-    unknown.
+    """The objects that an access domain's status depends on; None if unknown. While they stay the same objects, the
+    status does not change.
 
-    Any change of its pools, their addresses and health or the line table creates new choices. Monitors decide how long
-    a failover takes, and zones whether a CNAME record leads somewhere.
+    The choices stand for its pools, their addresses, their health and the line table: any change of these creates new
+    choices. Monitors decide how long a failover takes, and zones decide whether a CNAME record leads somewhere.
     """
     compiled = node.published.compiled
     choices = compiled.choices.get(key)
@@ -153,7 +153,7 @@ def access_domain(node: Node, key: str) -> DomainStatus:
 
 
 def changed_statuses(node: Node, changed_keys: Set[Key], max_rows: int) -> ChangedStatuses | None:
-    """The status of these objects, as far as they exist, in order of key; None if there are more than `max_rows`.
+    """The statuses of the objects among these that exist, in order of key; None if there are more than `max_rows`.
 
     Addresses with overrides are always included: whether access domains still answer with them depends on other
     addresses.

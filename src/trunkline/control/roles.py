@@ -40,7 +40,7 @@ VIEWER_KINDS = OPERATOR_KINDS | {Settings.kind}
 """Kinds that viewers read. Other kinds are for admins."""
 
 MAX_NAMED_OBJECTS = 10
-"""Objects that an error message names; of the others it gives the number."""
+"""Objects that an error message names. The others are only counted."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -93,8 +93,8 @@ def require_location(principal: Principal, location: str) -> None:
 
 
 def refusal(principal: Principal, sufficient_roles: Set[Role], object_names: Parameter | None = None) -> Forbidden:
-    """The error for a principal whose role is not sufficient. It names the lowest role that is, and the objects that
-    the principal may not change, if those are the cause."""
+    """The error for a principal whose role is not sufficient. It names the lowest sufficient role, and the objects that
+    the principal may not change, if they are the cause."""
     lowest_role = next(role for role in Role if role in sufficient_roles)
     cause = _cause(principal.role, lowest_role, object_names)
     advice = Reason("ask_admin") if lowest_role is Role.ADMIN else Reason("ask_for_token", wanted=lowest_role.value)

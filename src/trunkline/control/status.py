@@ -169,7 +169,8 @@ def domains_by_zone(config: Config) -> Mapping[str, int]:
 
 
 def zone_finder(config: Config) -> Callable[[str], str]:
-    """A function from a name to that of its zone, or "". Most names share few parents, whose zone is looked up once."""
+    """A function that returns the zone name for a domain name, or "". Most names share a few parents, so it looks up
+    the zone once for each parent."""
     zones = config.zones
 
     @cache

@@ -29,7 +29,7 @@ SECRET_BYTES = 24
 
 
 def local_name(location: str) -> str:
-    """The name of the token in the state folder of one of several nodes."""
+    """The name of a node's state folder token in a cluster."""
     return f"{LOCAL}-{location}"
 
 
@@ -72,7 +72,7 @@ def create_token(
 
 
 def has_secret(config: Config, name: str, secret: str) -> bool:
-    """Whether the token of that name has this secret. After a repeated request it has that of the first one."""
+    """Whether the token of that name has this secret. After a repeated request it has the first request's secret."""
     token = config.tokens.get(name)
     return token is not None and token.hash == _hash(secret)
 

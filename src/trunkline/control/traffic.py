@@ -50,7 +50,7 @@ def present_loads(
 
 
 def changed_loads(counted: Counted, published: EngineState, compiler: Compiler, compiled: Compiled) -> Loads:
-    """The addresses and pools that get more or fewer queries with other answers, or have another capacity then."""
+    """The addresses and pools whose load or capacity differs if the node answers from `compiled`."""
     before = divide(counted.counts, published.compiled, published.compiler.table)
     after = divide(counted.counts, compiled, compiler.table)
     address_loads = []

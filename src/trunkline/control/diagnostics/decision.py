@@ -53,7 +53,7 @@ class DecisionState:
     choice: Callable[[AccessDomain, View], Choice | None]
     """Returns the choice of an access domain for clients on these lines."""
     ranker: Ranker | None = None
-    """Has the current response times for the policy `fastest`; None for a state in the past."""
+    """The source of the current response times for the policy `fastest`; None for a state in the past."""
 
     @classmethod
     def now(cls, node: Node) -> DecisionState:
@@ -87,7 +87,8 @@ class Decision:
     seen: Availability
     """The availability that the choice follows from."""
     line: str | None
-    """The line that decided in a list. Without one, and if health differs by line: the line whose health counted."""
+    """The line that selected the members of a list. If no line did, and health differs by line, this is the line whose
+    health counted."""
     slower: MemberReasons = field(default_factory=dict)
     """Why the policy `fastest` has not chosen available members."""
 
@@ -108,20 +109,20 @@ def keys_of(config: Config, names: Iterable[str], type_: str) -> Iterator[str]:
 def _keys_at(config: Config, owner: str, type_: str) -> Iterator[str]:
     """The access domains with this name that could answer the type.
 
-    An access domain of type CNAME answers every query type. An access domain of type A or AAAA whose addresses are
-    domain names answers the types of which the zone has no records.
+    An access domain of type CNAME answers every query type. An access domain of type A or AAAA answers other types too,
+    if its addresses are domain names and the zone has no records of the queried type.
     """
     yield from dict.fromkeys([f"{owner}/{type_}", f"{owner}/{CNAME}"])
     for other_type in ("A", "AAAA"):
         domain = config.access_domains.get(f"{owner}/{other_type}")
         if domain is None or other_type == type_:
             continue
-        if any(cname_targets(domain, config)) and _lacks(config, owner, type_):
+        if any(cname_targets(domain, config)) and _cname_can_answer(config, owner, type_):
             yield domain.key
 
 
-def _lacks(config: Config, owner: str, type_: str) -> bool:
-    """Whether the zone has no such records, so that a CNAME can answer in their place."""
+def _cname_can_answer(config: Config, owner: str, type_: str) -> bool:
+    """Whether the zone has no records of this name and type, so that a CNAME can answer in their place."""
     zone = config.zone_of(owner)
     queried = dns.rdatatype.from_text(type_)
     if zone is None or queried in ALLOWED_WITH_CNAME - {RdataType.CNAME}:
@@ -172,7 +173,7 @@ def why_unsteered(config: Config, names: Sequence[str], type_: str) -> Reason:
 
 
 def _why_no_wildcard(config: Config, queried: str) -> Reason | None:
-    """The existing name that hides a wildcard from the queried name; None if there is no wildcard."""
+    """A reason that names the existing name that hides a wildcard from the queried name; None if none is hidden."""
     hiding_name: str | None = None
     for child, parent in pairwise(with_parents(queried)):
         hiding_name = hiding_name or existing_name(child, config)
@@ -239,11 +240,11 @@ def _comes_first(name: str, chosen: Sequence[str], order: Sequence[str]) -> bool
 
 
 def drain_or_disable(state: DecisionState, decision: Decision, lines: Sequence[str]) -> Reason | None:
-    """The pools that a client on these lines would get instead while its pool is drained, and while it is disabled;
-    None if both lead to the same ones.
+    """Compares draining the client's pool with disabling it. Returns the pools that a client on these lines would get
+    in each case; None if they are the same.
 
-    A drained pool keeps its lines: its clients get the line `default`, as if it were down. A disabled one has none, so
-    that the next wider line counts, such as that of the whole carrier.
+    A drained pool keeps its lines, so its clients get the line `default`, as if the pool were down. A disabled pool has
+    no lines, so its clients get the next wider line, such as the line of the whole carrier.
     """
     domain = decision.domain
     config = state.config

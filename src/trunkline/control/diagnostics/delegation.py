@@ -66,7 +66,7 @@ async def _delegation_of_parent(
 async def _ds_problems(
     zone: Zone, keys: ZoneKeys | None, address: str, lookup: parent_zone.Lookup
 ) -> tuple[Reason, ...]:
-    """A problem if resolvers that validate do not accept the zone's answers, because of a DS record."""
+    """A problem if a DS record makes validating resolvers reject the zone's answers."""
     ds_records = await parent_zone.query_ds(zone.name, address, lookup)
     if ds_records is None:
         return ()
@@ -119,7 +119,7 @@ async def _check_server(zone: Zone, server: str, lookup: parent_zone.Lookup) -> 
 
 
 async def _addresses_of(zone: Zone, server: str, lookup: parent_zone.Lookup) -> tuple[str, ...]:
-    """The addresses in the zone itself come first, because resolvers get them as glue."""
+    """The addresses of a name server. Addresses in the zone itself are preferred: resolvers get them as glue."""
     name = dns.name.from_text(server)
     record_sets = zone.contents.sets.get(name, {})
     addresses = []

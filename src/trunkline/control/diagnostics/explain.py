@@ -122,7 +122,7 @@ def query_engine(node: Node, name: str, type_: str, client: str) -> DnsAnswer:
 
 
 def _expected_answer(state: DecisionState, name: str, type_: str, client: str) -> DnsAnswer:
-    """The answer according to the choice, without the engine: all addresses that responses were selected from."""
+    """The answer that the choice implies, without the engine. It lists every address that a response could have had."""
     names = tuple(_chain(state.config, name, type_))
     decision = find_decision(state, names, type_, state.table.find(client))
     if decision is None:
@@ -147,7 +147,7 @@ def _chain(config: Config, name: str, type_: str) -> list[str]:
 
 
 def _network(match: Match, client: str) -> str:
-    """The largest prefix around the client in which everyone is on the same lines."""
+    """The largest prefix around the client whose addresses are all on the same lines."""
     address = ip_address(client)
     networks = summarize_address_range(match.first, match.last)
     return str(next(network for network in networks if address in network))

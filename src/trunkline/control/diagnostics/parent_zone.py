@@ -115,7 +115,7 @@ def keys_in_use(config: Config, zone: Zone) -> ZoneKeys | None:
 
 
 async def parent_ds(name: str, lookup: Lookup) -> list[dns.rdataset.Rdataset] | Reason:
-    """The DS records at each server of the parent zone that answers; or why none does."""
+    """The DS records at each server of the parent zone that answers. If no server answers, the reason."""
     try:
         servers = await lookup.parent_servers(dns.name.from_text(name))
     except (dns.exception.DNSException, OSError) as error:
@@ -126,7 +126,7 @@ async def parent_ds(name: str, lookup: Lookup) -> list[dns.rdataset.Rdataset] | 
 
 
 async def query_ds(name: str, address: str, lookup: Lookup) -> dns.rdataset.Rdataset | None:
-    """The DS records at one server, perhaps an empty set; None if it does not answer, or with an error."""
+    """The DS records at one server, perhaps an empty set; None if the server does not answer, or returns an error."""
     origin = dns.name.from_text(name)
     try:
         response = await lookup.query(address, origin, RdataType.DS)
@@ -139,7 +139,7 @@ async def query_ds(name: str, address: str, lookup: Lookup) -> dns.rdataset.Rdat
 
 
 def judge(ds_sets: Sequence[dns.rdataset.Rdataset], keys: ZoneKeys | None) -> tuple[bool, Reason]:
-    """Whether resolvers that validate accept the zone's answers with these DS records, and why.
+    """Whether validating resolvers accept the zone's answers with these DS records, and why.
 
     `ds_sets` has the DS records of each server of the parent zone. The zone is signed with `keys`.
     """

@@ -37,7 +37,7 @@ QUERY_TIMEOUT = 2.0
 """Seconds to wait for the DNS port."""
 
 SELF_QUERY_TIMEOUT = 1.0
-"""Seconds that `query_self` waits for a response, and that it keeps trying to get a correct response."""
+"""Seconds that `query_self` waits for each response. It also retries for this long after a wrong response."""
 
 SELF_QUERY_INTERVAL = 0.05
 """Seconds between two queries of `query_self`."""
@@ -85,7 +85,7 @@ def _clients(compiler: Compiler, lines: Iterable[str]) -> dict[str, str]:
 
 
 def client_on(code: str, clients: Mapping[str, tuple[str, ...]]) -> str | None:
-    """The client in whose lines this line comes earliest; None if no client is on the line.
+    """The client that fits the line best, which has the line earliest in its list; None if no client is on the line.
 
     `clients` has the lines of each client, the best first.
     """
@@ -168,7 +168,7 @@ def _reason_and_rule(node: Node, names: tuple[str, ...], type_: str, client: str
 
 
 async def query_self(node: Node) -> str:
-    """Asks for the SOA record of a zone; returns what was asked. Raises NotReady if the response is wrong or missing.
+    """Queries the SOA record of a zone, and returns the question. Raises NotReady if the response is wrong or missing.
 
     The store, other nodes and the age of documents do not matter: if all sites of an anycast network withdrew their
     routes because of one lost store, nobody would answer. For the same reason only zones that this node already

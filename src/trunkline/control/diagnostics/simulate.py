@@ -115,7 +115,8 @@ def _read_cut(text: str, config: Config) -> tuple[str, str]:
 
 
 def _cut_verdicts(node: Node, cuts: Iterable[tuple[str, str]]) -> tuple[Mapping[str, Verdicts], ReportsByTask]:
-    """The verdicts by address if the locations on these lines found it down, and the reports that lead to them.
+    """For each cut address, the verdicts if all locations on the cut's line found it down. Also returns the reports
+    that lead to these verdicts.
 
     Raises DocumentError if no location on the line checks the address.
     """
@@ -194,7 +195,7 @@ def _simulate(
 
 
 def _new_rankings(ranker: Ranker, addresses: Iterable[str]) -> dict[str, list[Ranking]]:
-    """By address, the orders that change in its lists with the policy `fastest`.
+    """For each address, the new orders of the lists that contain it and have the policy `fastest`.
 
     Without health by line, a new order is how the clients of a line leave an address that they cannot reach.
     """

@@ -1,7 +1,7 @@
 """Adds the present times to the explanation of a choice by the policy `fastest`.
 
-The choice follows from a stored order, which changes only for a lasting gain. So the chosen member may no longer be the
-fastest, and its times may now be those of other locations.
+The choice follows from a stored order, which changes only when another member stays faster for some time. So the chosen
+member may no longer be the fastest, and its current times may come from other locations.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ MemberReasons = dict[tuple[str, str], Reason]
 
 
 def with_times(choice: Choice, domain: AccessDomain, config: Config, measure: Measure) -> tuple[Choice, MemberReasons]:
-    """The choice with the times in its steps, and the reasons for the other members of these lists."""
+    """The choice with the measured times in its reasons, and why the other members of its lists were not chosen."""
     not_chosen = MemberReasons()
 
     def explained(steps: tuple[Reason, ...], owner: Owner, list_name: str, chosen: str) -> tuple[Reason, ...]:

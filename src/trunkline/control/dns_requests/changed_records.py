@@ -32,16 +32,16 @@ SINGLE_RECORD_TYPES = frozenset({RdataType.CNAME, RdataType.DNAME})
 """Types of which a name has one record: a new one replaces the old."""
 
 DELEGATING_TYPES = frozenset({RdataType.NS, RdataType.DNAME})
-"""Types that answer for all names below, so that a name below the top of the zone can have only one of them."""
+"""Types that answer for all names beneath their owner. A name other than the apex can have only one of these types."""
 
 APEX_TYPES = frozenset({RdataType.SOA, RdataType.NS})
-"""Types that updates cannot delete at the top of a zone (RFC 2136 section 3.4.2.3)."""
+"""Types that updates cannot delete at the apex of a zone (RFC 2136 section 3.4.2.3)."""
 
 
 @dataclass(frozen=True, slots=True)
 class Served:
-    """What an update is compared with: the zone, all documents, and the SOA record that this node answers with, if it
-    has published the zone."""
+    """What an update is compared with: the zone, all documents, and the SOA record that this node answers with. `soa`
+    is None until the node has published the zone."""
 
     zone: Zone
     config: Config
@@ -95,7 +95,7 @@ def check_prerequisites(update: UpdateMessage, served: Served) -> None:
 class ChangedRecords:
     """The dynamic records of a zone after an update. `sets` has the records of the names that the update changes.
 
-    `ignored` describes the records of the message that the RFC requires to be skipped, while the others are written.
+    `ignored` describes the records of the message that RFC 2136 says to skip. The other records are still written.
     """
 
     def __init__(self, update: UpdateMessage, served: Served, permissions: Sequence[UpdatePermission]) -> None:
@@ -208,7 +208,8 @@ class ChangedRecords:
         return list(record_set.rdatas) if record_set else []
 
     def _require_permission(self, name: dns.name.Name, type_: RdataType | None = None) -> None:
-        """Raises UpdateRefused unless the key may change that type at the name or, without a type, the name."""
+        """Raises UpdateRefused unless the key may change that type at the name. Without a type, only the name is
+        checked."""
         if not may_change(self._permissions, name, type_, self._origin):
             at_apex = name == self._origin and type_ == RdataType.NS
             subject = f"{dns.rdatatype.to_text(type_)} records of {to_text(name)}" if type_ else to_text(name)

@@ -21,8 +21,8 @@ from trunkline.runtime.supervise import note_internal_error
 from trunkline.snapshot.snapshot import RequestKinds
 
 Respond = Callable[[Node, bytes, str, str], AsyncIterator[bytes]]
-"""Gives the responses to a message from an IP address over "udp" or "tcp". The message is for a zone of this node, but
-may be malformed after the question."""
+"""Yields the responses to a message. Its arguments are the node, the message, the client's IP address, and "udp" or
+"tcp". The message is for a zone of this node, but may be malformed after the question."""
 
 
 class Dispatch:
@@ -38,8 +38,8 @@ class Dispatch:
         }
 
     async def responses(self, message: bytes, client: str, transport: str) -> AsyncIterator[bytes]:
-        """The responses to any message, over "udp" or "tcp"; none if it must not be answered. Only the first counts in
-        the metrics."""
+        """The responses to any message, over "udp" or "tcp"; none if the message must not be answered. Only the first
+        response counts in the metrics."""
         engine = self._node.engine
         is_first = True
         async for response in self._responses(message, client, transport):
@@ -49,7 +49,7 @@ class Dispatch:
             yield response
 
     def signed(self, query: bytes, answer: bytes) -> bytes | None:
-        """The response to a signed query over UDP, to which the engine has given an answer."""
+        """The response to a signed query over UDP. `answer` is the engine's response, which is not signed yet."""
         if not self._node.documents.has_documents:
             return None  # the client tries again
         response = self._keys.sign(query, answer)

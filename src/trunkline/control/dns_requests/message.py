@@ -16,6 +16,9 @@ from trunkline.snapshot.snapshot import RequestKinds
 HEADER = 12
 """The length of the header, after which the question begins."""
 
+_TYPE_AND_CLASS_SIZE = 4
+"""Bytes that follow the name in a question."""
+
 # Bits in the third byte of the header.
 _RESPONSE = 0x80
 _OPCODE = 0x78
@@ -32,7 +35,7 @@ def kind_of(message: bytes) -> RequestKinds:
     if opcode != Opcode.QUERY:
         return _BY_OPCODE.get(opcode, RequestKinds.NONE)
     question = question_of(message)
-    type_ = int.from_bytes(question[-4:-2]) if question else 0
+    type_ = int.from_bytes(question[-4:-2]) if question else 0  # a question ends with type and class, two bytes each
     return RequestKinds.TRANSFER if type_ in (RdataType.AXFR, RdataType.IXFR) else RequestKinds.NONE
 
 
@@ -47,9 +50,10 @@ def question_of(message: bytes) -> bytes:
         _, length = dns.name.from_wire(message, HEADER)
     except dns.exception.DNSException:
         return b""
-    question = message[HEADER : HEADER + length + 4]
-    is_complete = len(question) == length + 4
-    is_only_question = message[4:6] == b"\0\1"
+    question_length = length + _TYPE_AND_CLASS_SIZE
+    question = message[HEADER : HEADER + question_length]
+    is_complete = len(question) == question_length
+    is_only_question = message[4:6] == b"\0\1"  # QDCOUNT is 1
     return question if is_complete and is_only_question else b""
 
 
@@ -63,7 +67,7 @@ def after_name(message: bytes, offset: int) -> int:
 
 
 def zone_of(message: bytes) -> str | None:
-    """The name in the question, as in documents."""
+    """The name in the question, spelled as in documents."""
     if not question_of(message):
         return None
     name, _ = dns.name.from_wire(message, HEADER)
@@ -76,4 +80,5 @@ def error_response(message: bytes, rcode: Rcode, opt: bytes = b"") -> bytes:
     copied_flags = message[2] & (_OPCODE | _RECURSION_DESIRED)
     flags = bytes([_RESPONSE | copied_flags, rcode])
     counts = struct.pack("!HHHH", 1 if question else 0, 0, 0, 1 if opt else 0)
-    return message[:2] + flags + counts + question + opt
+    message_id = message[:2]
+    return message_id + flags + counts + question + opt

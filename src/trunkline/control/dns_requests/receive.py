@@ -26,11 +26,11 @@ SEND_TIMEOUT = 30.0
 """Seconds that a client may take to receive a part of a response."""
 
 MESSAGE_INTERVAL = 0.001
-"""Seconds between two messages, for each open connection: at most a thousand a second are answered, so that a flood
-leaves time for everything else."""
+"""Seconds of pause after each message; on TCP it is multiplied by the number of open connections. So at most a thousand
+messages a second are answered, and a flood leaves time for everything else."""
 
 SIGNED_INTERVAL = MESSAGE_INTERVAL / 4
-"""Seconds between two signed queries over UDP, which take less time than others."""
+"""Seconds of pause after each signed query over UDP. Such queries take less time than other messages."""
 
 
 class DnsRequests:
@@ -90,7 +90,7 @@ class DnsRequests:
 
 
 class Connections:
-    """Serves TCP connections. If there are too many, one that waits for its next request is closed."""
+    """Serves TCP connections. If there are too many, an idle connection is closed."""
 
     def __init__(self, node: Node, dispatch: Dispatch) -> None:
         self._node = node
@@ -100,7 +100,7 @@ class Connections:
         """The connections that wait for a message, ordered by how long they have waited, the longest first."""
 
     async def answer(self, connection: socket.socket, client: str, received: bytes) -> None:
-        """Returns when the connection is closed. `received` was read from it before."""
+        """Serves the connection until it is closed. `received` is what the engine has already read from it."""
         if not self._make_room(client):
             connection.close()
             return

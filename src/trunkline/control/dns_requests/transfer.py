@@ -32,7 +32,7 @@ from trunkline.snapshot.zone import SERIAL
 from trunkline.snapshot.zone_copy import ZoneCopy, copy_zone
 
 MESSAGE_SIZE = 32_000
-"""Bytes of records in a message. It also has a question, and perhaps a signature."""
+"""Bytes of records in one message. The question and a signature come on top."""
 
 MIN_PAYLOAD = 512
 """Bytes of a response over UDP that every client accepts."""
@@ -41,7 +41,7 @@ MAX_PAYLOAD = 1232
 """Maximum bytes of a response over UDP, even if the client accepts more."""
 
 _OPT = b"\0" + int(RdataType.OPT).to_bytes(2) + MAX_PAYLOAD.to_bytes(2) + bytes(6)
-"""EDNS without options, for clients that use it (RFC 6891 section 6.1.1)."""
+"""An OPT record without options, for clients that use EDNS (RFC 6891 section 6.1.1)."""
 
 MAX_COPIES = 4
 """Copies of a zone that are kept."""
@@ -109,7 +109,7 @@ async def respond(
 
 
 def may_transfer(zone: Zone, client: str, signature: Signature | None) -> bool:
-    """Whether this is a secondary server: by its key, or by its address if the zone has no key."""
+    """Whether the client is a secondary server. It is recognised by its key, or by its address if the zone has none."""
     if zone.tsig:
         return bool(signature and zone.secondaries and signature.key == zone.tsig)
     return any(address == client for address, _ in map(read_primary, zone.secondaries))
@@ -118,7 +118,7 @@ def may_transfer(zone: Zone, client: str, signature: Signature | None) -> bool:
 def _restricted(copy: ZoneCopy, zone: Zone, permissions: Sequence[UpdatePermission]) -> ZoneCopy:
     """The records that a tool with these permissions may change: ExternalDNS finds its records through a transfer."""
     origin = zone.contents.origin
-    prefix = bytes(HEADER) + to_wire(origin)  # the names of records end with a pointer to it
+    prefix = bytes(HEADER) + to_wire(origin)  # the names of records end with a pointer to the origin in the question
     parts = parts_of_names(permissions, origin)
     is_permitted: dict[bytes, bool] = {}
 
@@ -137,7 +137,7 @@ def _restricted(copy: ZoneCopy, zone: Zone, permissions: Sequence[UpdatePermissi
 
 
 def _serial_in(query: dns.message.Message) -> int | None:
-    """The serial of the client's records (RFC 1995 section 3); None if it wants all."""
+    """The serial that an IXFR client has (RFC 1995 section 3); None if the client wants the whole zone."""
     if query.question[0].rdtype != RdataType.IXFR:
         return None
     soa_sets = [rrset for rrset in query.authority if rrset.rdtype == RdataType.SOA]
@@ -154,7 +154,7 @@ async def _records(copies: Copies, name: str, copy: ZoneCopy, serial: int | None
             return [copy.soa]
         if changes := await copies.changes(name, serial, copy):
             return changes
-        if not copy.records:  # two SOA records alone would be invalid, so this is a list of no changes
+        if not copy.records:  # two SOA records alone would be invalid, so an empty list of changes is sent
             old_soa = copy.soa[: SERIAL.start] + serial.to_bytes(4) + copy.soa[SERIAL.stop :]
             return copy.soa, old_soa, copy.soa, copy.soa
     return copy.soa, *copy.records, copy.soa
@@ -187,7 +187,8 @@ def _message(request: _Request, records: Sequence[bytes], *, with_edns: bool) ->
 
 @dataclass(frozen=True, slots=True)
 class _CachedCopy:
-    """A copy, the engine's records that it was made from, and its changes since earlier copies, by their serials."""
+    """A copy of a zone, and the engine's records that it was made from. `changes` has the differences from earlier
+    copies, by their serials."""
 
     served: ZoneRecords
     copy: ZoneCopy
@@ -221,8 +222,8 @@ class Copies:
             return copy
 
     async def changes(self, name: str, serial: int, copy: ZoneCopy) -> Sequence[bytes]:
-        """The answer section with what changed since that serial; empty if it is not known, or if sending everything is
-        shorter."""
+        """The answer section with the changes since that serial. Empty if no copy has that serial, or if the whole zone
+        is shorter."""
         recent = self._cache.get(name, ())
         before = next((cached.copy for cached in recent if cached.copy.serial == serial), None)
         after = next((cached for cached in recent if cached.copy is copy), None)

@@ -7,7 +7,7 @@ thousand signed queries a second that a node answers, that is 6 %, 19 % or all o
 this node sends are rare, and dnspython signs them.
 
 Every response to a signed query is signed (RFC 8945 section 5.3). Secondary servers compare serials with such queries,
-and some resolvers sign all that they send to a server. They accept no other responses.
+and some resolvers sign all that they send to a server. Neither accepts an unsigned response.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ from trunkline.node.node import Node
 _ANY_CLASS_NO_TTL = b"\0\xff\0\0\0\0"
 
 _RECORD = struct.Struct("!H6sH")
-"""Type, class with TTL, and length, between the name and the data of the record."""
+"""The fields between the name and the data of a record: type, class and TTL together, and length of the data."""
 
 _TIMERS = struct.Struct("!6sH")
 """The time of the signature, and the fudge."""
@@ -47,6 +47,10 @@ _TRAILER = struct.Struct("!HHH")
 """The original ID, the error, and the length of the other data."""
 
 _OPT = b"\0" + int(RdataType.OPT).to_bytes(2)
+"""The start of an OPT record: the root name and the type."""
+
+_ARCOUNT = 10
+"""The offset of the number of additional records, which is the last field of the header."""
 
 _EXTENDED_CODE = 5
 """The offset of the upper bits of the response code in an OPT record."""
@@ -154,7 +158,7 @@ def verify(
 
 def _signing_key(candidates: Iterable[TsigKey], message: bytes, tsig: _Tsig) -> TsigKey | None:
     """The key that has signed a message, which is given without its TSIG record."""
-    as_signed = _UINT16.pack(tsig.original_id) + message[2:]
+    as_signed = _UINT16.pack(tsig.original_id) + message[2:]  # the message with the ID that it had when it was signed
     for key in candidates:
         if hmac.compare_digest(_digest(key, as_signed, tsig.variables), tsig.mac):
             return key
@@ -225,8 +229,8 @@ def _with_length(mac: bytes) -> bytes:
 
 def _add_to_count(message: bytes, difference: int) -> bytes:
     """The message with another number of additional records in its header."""
-    count = int.from_bytes(message[10:HEADER]) + difference
-    return message[:10] + count.to_bytes(2) + message[HEADER:]
+    count = int.from_bytes(message[_ARCOUNT:HEADER]) + difference
+    return message[:_ARCOUNT] + count.to_bytes(2) + message[HEADER:]
 
 
 class Keys:
@@ -267,7 +271,7 @@ def _keys_of(zones: Iterable[Zone]) -> Sequence[TsigKey]:
 
 
 def _opt_of(response: bytes) -> bytes:
-    """The OPT record of a response, without its part of the response code; empty if there is none."""
+    """The OPT record of a response, with the upper bits of the response code cleared; empty if there is none."""
     start = last_record(response)
     if start is None or not response.startswith(_OPT, start):
         return b""

@@ -1,7 +1,7 @@
 """Dynamic updates (RFC 2136): tools such as certbot change records of a zone, with a key that its document names.
 
-Each update is one write in the history, by the name of the key. Clients only get a response code, so the log says why
-an update was refused.
+Each update is one write in the history, with the name of the key as its author. Clients only get a response code, so
+the log says why an update was refused.
 """
 
 from __future__ import annotations
@@ -53,10 +53,10 @@ class Updates:
     def __init__(self) -> None:
         self._limit = LogLimit()
         self._locks: WeakValueDictionary[str, asyncio.Lock] = WeakValueDictionary()
-        """A lock for each zone. Only one of its updates waits for the store, so that it cannot fill the queue."""
+        """A lock for each zone. Only one update of a zone waits for the store, so that no zone can fill the queue."""
 
     async def respond(self, node: Node, message: bytes, client: str) -> bytes:
-        """The response to an update from this IP address, after the engine answers with its records."""
+        """The response to an update from this IP address. Waits until the engine answers with the new records."""
         name = zone_of(message) or ""
         zone = node.config.zones[name]
         if not zone.updates:
@@ -97,7 +97,7 @@ class Updates:
         if not await node.wait_until_answered(revision, PUBLISH_TIMEOUT):
             written = f"a dynamic update of {name} from {sender} is written in revision {revision}"
             self._log(f"{written}, but not answered yet: see `trunkline status`")
-        return Rcode.NOERROR  # also then: after SERVFAIL the client could believe that nothing was written
+        return Rcode.NOERROR  # even if not answered yet: SERVFAIL would suggest that nothing was written
 
     def _warn(self, zone: str, sender: str, reason: str) -> None:
         self._log(f"refused a dynamic update of {zone} from {sender}: {reason}")
@@ -145,7 +145,7 @@ def _changed(
 
 
 def _gaps(config: Config, changed: ChangedRecords) -> Iterator[str]:
-    """The names that lose their address because the new records make them exist."""
+    """A note on each name that loses its address because the new records make the name exist."""
     gaps = (gap_at(to_text(name), config) for name, types in changed.sets.items() if types)
     yield from (str(gap.reason) for gap in gaps if gap)
 

@@ -20,7 +20,7 @@ from trunkline.reasons.reason import text
 
 
 class UpdateRefused(TrunklineError):
-    """An update that changes nothing. The message is for the operator, because clients only get the response code."""
+    """A refused update, which changes nothing. The message is for the operator: clients only get the response code."""
 
     def __init__(self, rcode: Rcode, message: str, remedy: str = "") -> None:
         super().__init__(text(message, remedy))
@@ -39,11 +39,12 @@ class _Head(NamedTuple):
 def read_update(message: bytes) -> UpdateMessage:
     """Raises UpdateRefused, or dnspython's errors for a message that cannot be parsed."""
     question = question_of(message)
-    if question[-2:] != RdataClass.IN.to_bytes(2):
+    zone_class = question[-2:]
+    if zone_class != RdataClass.IN.to_bytes(2):
         raise UpdateRefused(Rcode.NOTAUTH, "the zone is not of class IN")
-    # dnspython does not keep the TTL of records without data.
+    # The records are checked in wire format, because dnspython does not keep the TTL of records without data.
     parser = dns.wire.Parser(message, HEADER + len(question))
-    prerequisite_count, update_count = struct.unpack_from("!HH", message, 6)
+    prerequisite_count, update_count = struct.unpack_from("!HH", message, 6)  # PRCOUNT and UPCOUNT in the header
     is_valid = all(_is_prerequisite(head) for head in _heads(parser, prerequisite_count))
     is_valid = is_valid and all(_is_update(head) for head in _heads(parser, update_count))
     if not is_valid:

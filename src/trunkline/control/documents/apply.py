@@ -47,7 +47,7 @@ def delete(kind: str, name: str) -> Change:
         require_document(present, (kind, name))
         deleted = [(kind, name)]
         if kind == Address.kind and name in present.overrides:
-            deleted.append((Override.kind, name))  # it would apply to the next address of that name
+            deleted.append((Override.kind, name))  # otherwise it would apply to a future address of that name
 
         def refusal(problems: Sequence[Problem]) -> StillReferenced:
             return still_referenced(present, (kind, name), _keys_with_problems(problems))
@@ -58,8 +58,8 @@ def delete(kind: str, name: str) -> Change:
 
 
 def delete_dynamic_records(name: str, record_type: str | None = None) -> Change:
-    """Deletes the records of a name that came from dynamic updates, such as those that a tool has forgotten, or only
-    one type of them. It is refused with NotFound if there are none."""
+    """Deletes the records of a name that came from dynamic updates, for example records that a tool left behind.
+    `record_type` limits this to one type. The change is refused with NotFound if there are no such records."""
     try:
         name = normalize_name(name)
     except ValueError as error:
@@ -84,8 +84,8 @@ def delete_dynamic_records(name: str, record_type: str | None = None) -> Change:
 
 
 def draft_of(documents: Iterable[Document], present: Config, warnings: Sequence[Problem] = ()) -> Draft:
-    """Writes the objects with the stored secrets in place of placeholders, and with the stored records that only
-    transfers and dynamic updates change. Raises DocumentError for a placeholder without a stored secret."""
+    """A draft that writes the objects. Stored secrets replace placeholders, and records from transfers and dynamic
+    updates stay as they are stored. Raises DocumentError for a placeholder without a stored secret."""
     with_secrets = with_stored_secrets(documents, present)
     all_warnings = (*warnings, *unused_records(with_secrets, present))
     return Draft(put=with_stored_records(with_secrets, present), warnings=all_warnings)
@@ -94,7 +94,7 @@ def draft_of(documents: Iterable[Document], present: Config, warnings: Sequence[
 async def parse_large_zones(documents: Sequence[Document], present: Config) -> Sequence[Document]:
     """Returns the objects with the records of large zones parsed, and encoded for the store.
 
-    This takes many seconds. In `derive`, all other changes would wait for it.
+    This takes many seconds. If it were done in `derive`, all other changes would have to wait.
     """
     if not any(isinstance(document, Zone) and document.is_large for document in documents):
         return documents
@@ -119,8 +119,8 @@ def require_document(config: Config, key: Key) -> Document:
 
 
 def belongs_in_file(key: Key) -> bool:
-    """Whether a configuration file can declare the object. Overrides and maintenance are operations, not configuration;
-    tokens and what nodes store for each other are in no file."""
+    """Whether a configuration file can declare the object. Overrides and maintenance are operations, not configuration.
+    Tokens, and what nodes store for each other, are not in files either."""
     kind, _ = key
     return kind in SECTION_OF and kind not in (Override.kind, Maintenance.kind)
 
@@ -140,7 +140,7 @@ def still_referenced(config: Config, key: Key, referrers: Sequence[Key]) -> Stil
 
 
 def _pruned_keys(documents: Sequence[Document], present: Config) -> list[Key]:
-    """Raises DocumentError if nothing would be left: an empty file is more likely a mistake."""
+    """The objects that `prune` deletes. Raises DocumentError if none was sent: an empty file is likely a mistake."""
     sent_keys = set(map(key_of, documents))
     pruned = [key for key in present.documents if key not in sent_keys and belongs_in_file(key)]
     if pruned and not documents:

@@ -11,7 +11,7 @@ from trunkline.reasons.reason import Reason
 
 
 def with_author(document: Document, config: Config, *, by: str, at: float) -> Document:
-    """The object as `by` writes it `at` a time, in seconds since the epoch.
+    """The object as it is stored when the author `by` writes it at the time `at`, in seconds since the epoch.
 
     An object that is written again unchanged keeps its author, so that applying a file twice changes nothing. Raises
     DocumentError for an override or maintenance that is over by then.
@@ -36,13 +36,13 @@ def _override_with_author(override: Override, stored: Override | None, author: s
     """An override keeps its start while its state stays the same."""
     if override.expires is not None and override.expires <= now:
         raise DocumentError([Problem(f"override {override.name}", "expires", Reason("override_expired"))])
-    # Nodes measure the time until the expiry from `since`, so an override that expires cannot choose it.
+    # Nodes measure the time until the expiry from `since`, so a client cannot set `since` if the override expires.
     since = override.since if override.expires is None else 0
     if stored and stored.state == override.state:
         since = since or stored.since
         if (stored.reason, stored.expires) == (override.reason, override.expires):
             author = stored.by or author
-    elif stored and stored.since == since:  # the client has read it, and writes it back with another state
+    elif stored and stored.since == since:  # the client has read the override, and writes it back with another state
         since = 0
     return override.model_copy(update={"by": author, "since": since or now})
 

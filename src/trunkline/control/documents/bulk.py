@@ -14,7 +14,7 @@ from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
 
 MAX_PROBLEMS = 10
-"""Problems in one error. Thousands of access domains may have the same problem, so only the first is named for each."""
+"""Problems in one error. Thousands of access domains may have the same problem, so each problem is listed only once."""
 
 
 def edit_access_domains(keys: Sequence[str], edit: BulkEdit) -> Change:

@@ -83,8 +83,8 @@ class Change:
     """A request that is repeated with the same key is executed once, and gets the first result."""
 
     overwrites: bool = False
-    """Whether the objects replace whatever version is stored, as in a PUT. Otherwise they were derived from the stored
-    versions, and are derived again if another node has changed one of those."""
+    """Whether the objects replace whatever version is stored, as in a PUT. Otherwise the objects depend on the stored
+    versions, and are derived again if another node has changed any of these."""
     covers_all: bool = False
     """Whether the change depends on all objects, as a rollback does. Then the node first reads the newest writes of the
     other nodes, and validates all objects."""

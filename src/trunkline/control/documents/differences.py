@@ -96,7 +96,7 @@ _DISABLED = Reason("not_enabled")
 
 
 def _differences(before: Document, after: Document, fields: Iterable[str]) -> tuple[FieldChange, ...]:
-    """Viewers may read plans, so for documents that they may not read only the names of the fields are given."""
+    """The old and new values of the fields. Viewers may read plans, so the values of admin-only kinds are hidden."""
     if Role.VIEWER not in readers(before.kind):
         return tuple(FieldChange(field, HIDDEN, HIDDEN) for field in fields)
     return field_changes(before, after)[:MAX_DIFFERENCES]
@@ -141,7 +141,8 @@ def _changed_sets(before: Zone, after: Zone) -> Iterator[str]:
 
 
 def _record_sets(zone: Zone, names: Iterable[Name]) -> dict[tuple[Name, RdataType], object]:
-    """Each record set at these names with its TTL, unless that is the zone's default, which is the field `ttl`."""
+    """The TTL and data of each record set at these names. The zone's default TTL is given as None, because a change of
+    the default is listed as the field `ttl`."""
     record_sets: dict[tuple[Name, RdataType], object] = {}
     for name in names:
         for record_type, record_set in zone.contents.sets.get(name, {}).items():

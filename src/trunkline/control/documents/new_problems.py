@@ -1,4 +1,4 @@
-"""Finds the problems that a change causes, also beside writes that other nodes have made since it was validated.
+"""Finds the problems that a change causes, also together with writes that other nodes have made since its validation.
 
 A change conflicts with such writes only if they changed an object that it was derived from, or if both together are
 invalid, as when one deletes a pool and the other refers to it.
@@ -27,10 +27,11 @@ from trunkline.store.edits import require_document_revision
 def find_new_problems(
     before: Config, after: Config, changed_keys: Collection[Key] | None, put: Sequence[Document]
 ) -> list[Problem]:
-    """All problems of the objects that are `put` with a change, and the problems of others that were not there before.
+    """All problems of the objects in `put` that change, and the new problems of all other objects.
 
-    Only what depends on `changed_keys` is checked; None: all objects. A store from an older release may contain what is
-    invalid today. That must not block other changes, or restoring an export.
+    Only what depends on `changed_keys` is checked; with None, all objects are. Old problems are ignored, because a
+    store from an older release may contain what is invalid today. That must not block other changes, or restoring an
+    export.
     """
     if zone := _self_contained_zone(before, after, changed_keys):
         return [problem.at(f"{zone.kind} {zone.key}") for problem in zone_problems(zone)]
@@ -63,14 +64,14 @@ async def check_again(node: Node, edits: Sequence[Edit], revision: Revision) -> 
 
 
 def work_for(changed: Sequence[Edit | Document | StoredChange]) -> int:
-    """The number of objects, for `off_loop`. A zone may be large, so it counts as many."""
+    """The amount of work, as a number of objects for `off_loop`. A zone may be large, so it counts as many objects."""
     has_zone = any(item.kind == Zone.kind for item in changed)
     return MAX_OBJECTS_IN_LOOP + 1 if has_zone else len(changed)
 
 
 def _self_contained_zone(before: Config, after: Config, changed_keys: Collection[Key] | None) -> Zone | None:
-    """The zone, if the change is one of its dynamic records that cannot conflict with access domains. Updates are
-    frequent, and there may be many thousands of access domains."""
+    """The changed zone, if only its dynamic records change and they cannot conflict with access domains. Then the zone
+    is checked alone: updates are frequent, and there may be many thousands of access domains."""
     if changed_keys is None or len(changed_keys) != 1:
         return None
     (key,) = changed_keys

@@ -47,8 +47,8 @@ class _Forecast(NamedTuple):
 async def plan(node: Node, change: Change, principal: Principal) -> Plan:
     """Compiles the answers that the change would give with the current health, and compares them with the present ones.
 
-    Raises as `submit` would, except that every role may plan, and NotReady before the node answers. The plan is made
-    against the configuration and answers at its start, whatever is written meanwhile.
+    Raises the same errors as `submit`, except that every role may plan. Raises NotReady before the node answers.
+    The plan is compared with the configuration and answers at its start, whatever is written meanwhile.
     """
     present = node.config
     published = node.published
@@ -77,8 +77,8 @@ def _plan(node: Node, published: EngineState, prepared: PreparedChange) -> Plan:
 
 
 def _warn_of_fallbacks(before: Compiled, after: Compiled) -> list[Problem]:
-    """A warning about access domains that will use their fallback. It can be the same answer as now, for example an
-    address that is drained, so the changed answers do not show it."""
+    """A warning about access domains that will use their fallback. The list of changed answers may not show this: the
+    fallback can be the same answer as now, for example an address that is drained."""
     recompiled = [key for key, choices in after.choices.items() if choices is not before.choices.get(key)]
     keys = [key for key in recompiled if _falls_back(after, key) and not _falls_back(before, key)]
     if not keys:
@@ -91,7 +91,7 @@ def _falls_back(compiled: Compiled, key: str) -> bool:
 
 
 def _warn_of_dead_ends(published: EngineState, after: Compiled) -> list[Problem]:
-    """Warnings about addresses that will be answered with, although they lead nowhere."""
+    """Warnings about addresses that will be in answers although they lead nowhere."""
     if not any(pool.type == "domain" for pool in after.config.pools.values()):
         return []
     dead_ends = find_dead_ends(after, Availability.of(after.config, {}))

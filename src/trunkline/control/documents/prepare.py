@@ -1,4 +1,4 @@
-"""The steps of a change that write nothing, and which a plan therefore shares: derive and validate."""
+"""Derives and validates a change. These steps write nothing, so a plan uses them too."""
 
 from __future__ import annotations
 
@@ -83,6 +83,6 @@ def _with_authors(draft: Draft, present: Config, principal: Principal) -> Draft:
 
 
 def _channel_problems(documents: Iterable[Document]) -> list[Problem]:
-    """Channel URLs that Apprise does not accept. Only Apprise knows which ones these are."""
+    """The problems of channel URLs that Apprise does not accept. Only Apprise can check them."""
     groups = [document for document in documents if isinstance(document, ContactGroup)]
     return [problem for group in groups for problem in channel_problems(group)]

@@ -78,7 +78,7 @@ def _sets(zone: Zone | None) -> NamedSets:
 
 
 def _differences(old_zone: Zone | None, new_zone: Zone | None) -> Iterator[_Difference]:
-    """Notation does not count, but the TTL does, also if it is the zone's default."""
+    """The record sets that differ. Notation does not count. The TTL does, even if it is the zone's default."""
     old_sets = _sets(old_zone)
     new_sets = _sets(new_zone)
     names = changed_names(old_zone, new_zone) if old_zone and new_zone else [*old_sets, *new_sets]

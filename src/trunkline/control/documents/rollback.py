@@ -21,8 +21,8 @@ async def rollback(node: Node, revision: Revision) -> Change:
     """Restores every object of that revision, and deletes those created since. Raises NotFound.
 
     Overrides, tokens and internal objects stay as they are: they are not configuration. Records from transfers and
-    dynamic updates stay too, because older ones are of no use. The change is refused with DocumentError if the restored
-    objects do not fit those that stay.
+    dynamic updates stay too, because their older versions are of no use. The change is refused with DocumentError if
+    the restored objects do not fit the objects that stay.
     """
     await wait_for_unknown_revision(node, revision)
     past = await config_at(node, revision)

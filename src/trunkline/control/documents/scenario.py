@@ -18,8 +18,8 @@ from trunkline.scenarios.scenario import Scenario, ServerScenario
 
 
 def set_up(scenario: Scenario) -> Change:
-    """Creates the objects of the scenario, without its zone if that is hosted already. The change is refused with
-    DocumentError for every other object that exists."""
+    """Creates the objects of the scenario, except its zone if that is hosted already. The change is refused with
+    DocumentError if any other of its objects exists."""
 
     def derive(present: Config) -> Draft:
         documents = scenario.documents()

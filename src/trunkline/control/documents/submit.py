@@ -46,12 +46,12 @@ URGENT_TIMEOUT = 0.6
 """Seconds that an override waits for the store before it takes effect without it."""
 
 PUBLISH_TIMEOUT = 10.0
-"""Seconds that a change waits until the engine answers from it. It is safe in the store long before."""
+"""Seconds that a change waits until the engine answers from it. The change is already stored when this wait begins."""
 
 KINDS_WRITTEN_AS_SENT = frozenset(
     model.kind for model in (Address, Pool, AccessDomain, CustomLine, Location, Override, Maintenance, Settings)
 )
-"""Objects of other kinds keep parts of the stored version, such as secrets, so they never overwrite a newer one."""
+"""Kinds that may overwrite a newer stored version. Other kinds keep parts of the stored version, such as secrets."""
 
 
 async def submit(node: Node, change: Change, principal: Principal) -> ApplyResult:
@@ -71,7 +71,7 @@ async def submit(node: Node, change: Change, principal: Principal) -> ApplyResul
 
 
 async def wait_for_unknown_revision(node: Node, revision: Revision) -> None:
-    """Catches up with the other nodes if this one does not have that revision: the client may have it from them."""
+    """Catches up with the other nodes if this node lacks that revision: the client may have read it at another node."""
     if revision > node.config.revision:
         with suppress(StoreUnreadable):
             await _catch_up(node)
@@ -90,7 +90,7 @@ class _Submission:
         """Whether the node has asked the other nodes for their newest writes since the request arrived."""
 
     async def store(self) -> ApplyResult:
-        """Stores the change. Only overrides have a way past a store that fails."""
+        """Stores the change. If the store fails, only overrides still take effect."""
         try:
             async with self._deadline_if_urgent(), self._node.writing:
                 return await self._write_with_retries()
@@ -103,7 +103,7 @@ class _Submission:
             return await self._override_without_store(prepared, failure)
 
     def _is_urgent(self) -> bool:
-        """Only the store can decide whether a precondition is met."""
+        """Whether the change may bypass a slow store. With a precondition it may not: only the store can check that."""
         return self._change.is_urgent and self._change.expected == NO_PRECONDITION
 
     def _deadline_if_urgent(self) -> AbstractAsyncContextManager[None]:
@@ -156,7 +156,7 @@ class _Submission:
         else:
             revision = await self._write(edits, prepared.after)
         await self._node.wait_for_revision(revision, published=False)
-        # Without differences the result keeps the revision that it was compared with: others may have written since.
+        # If nothing changed, the result keeps the revision that it was compared with: others may have written since.
         return replace(result, revision=revision) if prepared.changed_keys else result
 
     async def _prepare(self, present: Config) -> PreparedChange:
@@ -176,13 +176,14 @@ class _Submission:
         return replace(result, documents=changes)
 
     async def _write(self, edits: Sequence[Edit], after: Config) -> Revision:
-        """Raises Conflict if the change does not fit what other nodes have written: the lock does not stop them."""
+        """Writes the edits. Raises Conflict if they do not fit the writes of other nodes, which `node.writing` does not
+        lock out."""
         change = self._change
         if change.revision_only and not edits:
             # An empty write would use up the idempotency key, although this node may lack what is to be changed.
             return await self._node.store.catch_up()
-        # Any other write is a conflict if the client expects a revision of the store, or if the change may be empty
-        # only because this node lacks that write.
+        # A newer write of another node is a conflict in two cases: the client expects a certain revision of the store,
+        # or the change may be empty only because this node lacks that write.
         may_be_outdated = not edits and not self._has_caught_up
         allows_other_writes = change.expected.store_revision is None and not may_be_outdated
         recheck = partial(check_again, self._node, edits) if allows_other_writes else None
@@ -260,9 +261,11 @@ def _size_of(prepared: PreparedChange) -> int:
 
 
 def _is_large(changes: Sequence[DocumentChange]) -> bool:
-    """Warnings about a small change are found after it is published, so that they do not delay it. Those about a large
-    one are found during the write, while the store works without Python. Afterwards the checks of new servers would
-    make that several times as slow."""
+    """Whether the warnings about a change are looked for during the write, or else after it is published.
+
+    A small change is published first, so that the search does not delay it. For a large change the search runs while
+    the store works without Python. Later, the health checks of new servers would make it several times as slow.
+    """
     return len(changes) > MAX_OBJECTS_IN_LOOP
 
 

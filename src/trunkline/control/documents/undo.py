@@ -1,4 +1,4 @@
-"""The change that undoes one write of the history, and keeps those that followed it."""
+"""The change that undoes one write of the history, and keeps the later writes."""
 
 from __future__ import annotations
 
@@ -84,7 +84,7 @@ def _versions(change: StoredChange, present: Config) -> _Versions:
 
 
 def _restore_renamed_internal_objects(write: Write, present: Config) -> Restored:
-    """Tokens and what nodes store, if the write gave them a new name and they have not changed since."""
+    """Restores the tokens and other internal objects that the write renamed, unless they have changed since."""
     restored: Restored = {}
     if not any(change.kind in RENAMABLE for change in write.changes):
         return restored
@@ -116,12 +116,12 @@ def _restore_configured_objects(write: Write, present: Config) -> Restored:
 def _restore(change: StoredChange, written_at: float, present: Config) -> Document | None:
     """The object after the undo, None if it is deleted. Raises DocumentError.
 
-    An override that comes back begins anew: nodes measure its duration, and the expiry of caches, from its start.
+    A restored override gets a new start time, from which nodes measure its duration and the expiry of caches.
     """
     before, after, now = map(without_author, _versions(change, present))
-    # Maintenance that has become a drain would start again at once.
+    # Maintenance that has already become a drain is not restored, because it would start again at once.
     has_started = isinstance(before, Maintenance) and after is None and before.starts.timestamp() <= written_at
-    # An address comes back without an override that would have expired meanwhile.
+    # A deleted address is restored without its override, if that would have expired meanwhile.
     has_expired = isinstance(before, Override) and before.expires is not None and before.expires <= time.time()
     if now == before or has_started or (has_expired and change.key not in present.addresses):
         return now
@@ -150,7 +150,8 @@ def _merge(key: Key, versions: _Versions, present: Config) -> Document:
 
 
 def _revert_fields(before: Fields, after: Fields, now: Fields) -> tuple[Fields, list[str]]:
-    """The present fields with those of the write set back, and the names of those that have a third value by now."""
+    """Reverts the fields that the write changed. Returns all fields, and the names of the conflicting fields, which a
+    later write has set to a third value."""
     fields = dict(now)
     conflicts = []
     for name in {**before, **after}:

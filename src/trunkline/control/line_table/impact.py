@@ -24,7 +24,7 @@ Moves = Mapping[tuple[Answer, Answer], Amount]
 def impact_on_answers(diff: LineTableDiff, published: EngineState) -> TableImpact:
     """The impact of these changes on these answers. Both tables must include the custom lines.
 
-    Takes 0.4 s for a thousand different access domains and as many changes: not for the event loop.
+    Call it in a thread: it takes 0.4 s for a thousand different access domains and as many changes.
     """
     lines = [
         LineImpact(line, change.gained_v4, change.lost_v4, change.gained_v6, change.lost_v6)

@@ -71,11 +71,11 @@ def start(node: Node, request: JobRequest, folder: Path | None = None) -> Job:
 
 
 async def roll_back_table(node: Node, *, by: str, why: str, follows: int | None = None) -> LoadedTable:
-    """Uses the previous line table again; a second rollback returns to the current one. A table that waits for other
-    nodes is discarded instead, everywhere.
+    """Uses the previous line table again; a second rollback returns to the current one. If a new table still waits for
+    other nodes, the rollback only discards that table, at all nodes.
 
-    Raises NotFound if there is none, LineTableUnreadable if it is damaged, Conflict while a job runs or if the table in
-    `follows` is no longer in use.
+    Raises NotFound if there is no previous table, LineTableUnreadable if it is damaged, and Conflict while a job runs
+    or if the table in `follows` is no longer in use.
     """
     with node.line_tables.locked():
         _require_in_use(node, follows)
@@ -175,10 +175,10 @@ def _clean_up(node: Node, folder: Path) -> None:
 
 
 async def use_table(node: Node, loaded: LoadedTable, since: float | None = None) -> bool:
-    """Answers from the table, which was chosen at the time `since`, by default now. Returns False if other nodes
-    have to use it first: then this node only keeps it.
+    """Puts the table into use. `since` is when it was chosen, by default now. If other nodes have to use the table
+    first, this node only keeps it, and the result is False.
 
-    Raises StoreUnreadable while the store takes no writes, LayerRefused if the disk does not.
+    Raises StoreUnreadable if the store does not accept writes, and LayerRefused if the disk does not.
     """
     if node.must_wait:
         try:
@@ -209,13 +209,13 @@ async def publish_table(node: Node, loaded: LoadedTable, since: float | None = N
 
 
 def _require_settled(node: Node) -> None:
-    """A job begins with the table in use, so the layers of one that waits would be lost."""
+    """Raises Conflict while a new table waits: a job starts from the table in use, and would lose the new layers."""
     if node.line_tables.waiting and not node.staged.is_late:
         raise Conflict("the line table that was chosen last is not in use at all nodes yet; try again in a few seconds")
 
 
 def _require_in_use(node: Node, number: int | None) -> None:
-    """The caller's decision was based on a comparison with that table."""
+    """Raises Conflict unless that table is still in use: the caller's decision was based on a comparison with it."""
     if number not in (None, node.line_tables.current.number):
         raise Conflict(Reason("line_table_changed"))
 
@@ -258,7 +258,7 @@ async def _store(content: AsyncIterable[bytes], path: Path, name: str) -> str:
 
 
 async def _log_change(node: Node, action: str, version: str, by: str, why: str) -> None:
-    """Logs who changed the table, also in the store. The table is in use already, even if the store takes no entry."""
+    """Logs who changed the table, also in the store. The table stays in use even if the store refuses the entry."""
     log.info(f"the line table is now {version} ({action}); by {by}" + (f": {why}" if why else ""))
     entry = LogEntry(TABLE, time.time(), "line_table", action, {"version": version, "by": by, "why": why})
     try:

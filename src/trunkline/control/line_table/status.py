@@ -52,9 +52,9 @@ def table_status(node: Node, today: date) -> TableStatus:
 
 
 def table_coverage(node: Node, line: str | None = None) -> TableCoverage:
-    """The coverage of all lines, or of one and those within it; raises NotFound for an unknown line.
+    """The coverage of all lines, or of one line and the lines within it; raises NotFound for an unknown line.
 
-    Takes half a second after a change of the table: not for the event loop.
+    Call it in a thread: it takes half a second after a change of the table.
     """
     compiler = node.publisher.compiler
     config = node.publisher.compiled.config
@@ -158,7 +158,7 @@ def _by_network(config: Config, client: IPAddress) -> Iterator[LayerValue]:
 
 
 def _by_asn(config: Config, layers: Sequence[Layer], client: IPAddress) -> Iterator[LayerValue]:
-    """Custom lines that match by AS number, which come after those by network."""
+    """Custom lines that match by AS number. They rank below the custom lines that match by network."""
     layer = top_layer_with_asns(layers)
     if not layer:
         return
@@ -170,8 +170,8 @@ def _by_asn(config: Config, layers: Sequence[Layer], client: IPAddress) -> Itera
 
 
 def _layer_value(match: LayerMatch, resulting_fields: Mapping[str, str]) -> LayerValue:
-    """Special-purpose networks have no values, and so clear all fields. A supernet has, besides its carrier, the
-    country that follows from it."""
+    """What one layer contributes. A special-purpose network has no values, and so clears all fields. A supernet gives
+    its carrier, and also the country that follows from the carrier."""
     entry = match.entry
     values = _fields(entry.facts) | {field: resulting_fields[field] for field in match.fields}
     deciding_fields = LINE_FIELDS if match.layer == SPECIAL else match.fields

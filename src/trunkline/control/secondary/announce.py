@@ -53,7 +53,7 @@ RESPONSE_TIMEOUT = 1.0
 """Seconds that an attempt waits for the response."""
 
 MAX_ATTEMPTS_PER_SERVER = 100
-"""Attempts at the same time for one server. Other servers do not wait for one that does not respond."""
+"""Simultaneous attempts for one server. The limit is per server, so that a silent server does not delay the others."""
 
 ATTEMPTS_UNTIL_LOGGED = 5
 """Attempts without a response after which this is logged."""
@@ -61,7 +61,7 @@ ATTEMPTS_UNTIL_LOGGED = 5
 
 @dataclass(slots=True)
 class _Announced:
-    """What a server is notified of. `failure` says why it has not confirmed that."""
+    """What a server is notified of. `failure` says why the server has not confirmed the notification."""
 
     soa: RecordSet
     key: TsigKey | None
@@ -140,7 +140,7 @@ class Announcements:
     def _follow_zone(
         self, zone: Zone, records: ZoneRecords, before: dict[tuple[str, str], _Announced], group: asyncio.TaskGroup
     ) -> None:
-        """Notifies the servers of a zone, unless `before` has the same announcement: that is moved out of `before`."""
+        """Notifies the servers of a zone. An announcement that is already in `before` is taken from there instead."""
         soa = next(record_set for record_set in records.names[records.origin] if record_set.type == RdataType.SOA)
         for server in zone.secondaries:
             known = before.get((zone.name, server))
@@ -152,8 +152,10 @@ class Announcements:
             self._known[zone.name, server] = known
 
     async def _notify(self, zone: str, server: str, announced: _Announced) -> None:
-        """Repeats NOTIFY until the server has confirmed the serial, also if it refuses the message. When its operator
-        has corrected that, it would otherwise keep its records until it compares serials itself, which takes hours.
+        """Repeats NOTIFY until the server has confirmed the serial, even if the server refuses the message.
+
+        Otherwise a server whose operator has fixed the refusal would keep its old records until it compares serials
+        itself, which takes hours.
         """
         for attempt, delay in enumerate(self._delays(), start=1):
             try:
@@ -181,7 +183,7 @@ class Announcements:
                 self._sources.accepted(target)
                 return result
             results.append(result)
-        # An address that the server does not know is refused, also when the message from the right one was only lost.
+        # A refusal of one source address proves nothing: the message from the right address may just have been lost.
         return _Result(all(result.has_responded for result in results), results[0].failure)
 
 
@@ -200,7 +202,7 @@ async def _send_to(target: Target, message: bytes) -> _Result:
 
 
 def _message(zone: str, announced: _Announced) -> bytes:
-    """A NOTIFY message. It has the new SOA record, so that a server that has it already need not query it."""
+    """A NOTIFY message. It contains the new SOA record, so that a server that is up to date can skip its SOA query."""
     name = dns.name.from_text(zone)
     (soa,) = announced.soa.rdatas
     message = dns.message.make_query(name, RdataType.SOA, flags=dns.flags.AA)

@@ -46,7 +46,7 @@ PROBLEM = "zone_copies"
 
 
 class Copy(NamedTuple):
-    """A zone at a secondary server, which is named as in the zone's document."""
+    """A zone at a secondary server. The server is named as in the zone's document."""
 
     zone: str
     server: str
@@ -61,14 +61,14 @@ class _Awaited:
     problem: Reason | None = None
     """What the last comparison has found."""
     was_ahead: bool = False
-    """An earlier comparison has found a serial to exceed."""
+    """Whether an earlier comparison found the server's serial ahead, so that the zone was to get a higher one."""
 
 
 class CopyWatch(Loop):
     """Queries each server once after each change of a zone, and then until it has the new serial.
 
     A server may have a higher serial than the nodes, from another primary or from before the documents were restored.
-    The zone then gets a still higher one, but only once: a server that gets ahead again has other sources too.
+    The zone then gets a serial above the server's, but only once: a server that gets ahead again has other sources too.
     """
 
     name = "zone_copies"
@@ -119,8 +119,8 @@ class CopyWatch(Loop):
         self._awaited = {}
 
     async def _compare_at(self, server: str, zones: Sequence[str], slots: asyncio.Semaphore, now: Now) -> None:
-        """Compares the zones of a server until it fails to respond. The status of a zone already shows such a server,
-        because it confirms no NOTIFY."""
+        """Compares the zones of a server, and stops if it fails to respond. That is not reported here: such a server
+        confirms no NOTIFY, so the status of the zone already shows it."""
         async with slots:
             try:
                 for zone in zones:
@@ -162,7 +162,7 @@ class CopyWatch(Loop):
         awaited = self._awaited[copy]
         if copy not in self._exceeded and await self._has_serial_over_tcp(copy, serial):
             self._to_exceed[copy] = serial
-            if not awaited.was_ahead:  # otherwise the higher serial could not be written
+            if not awaited.was_ahead:  # if it was, the attempt to write a higher serial has failed
                 awaited.was_ahead = True
                 return Reason("copy_behind", zone=zone, server=server, serial=serial, present=_next_serial(serial))
         return Reason("copy_ahead", zone=zone, server=server, serial=serial, present=newest)

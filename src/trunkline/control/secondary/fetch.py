@@ -98,8 +98,8 @@ async def write_records(
     """Writes the records from that server unless they are the same, and returns the zone with them. `by` and `why` are
     for the history.
 
-    Raises TransferFailed if the records do not fit the other documents, and Conflict if the zone has got other primary
-    servers meanwhile.
+    Raises TransferFailed if the records do not fit the other documents, and Conflict if the zone's primary servers
+    have changed meanwhile.
     """
     updated = await asyncio.to_thread(_changed, before, records)
     if updated is None:
@@ -136,7 +136,7 @@ async def _newer_records(primary: Primary, zone: Zone, known_serial: int | None)
 
 
 def _changed(zone: Zone, records: tuple[RecordSet, ...]) -> Zone | None:
-    """The zone with these records, which are parsed already; None if it has the same ones. Call this in a thread."""
+    """The zone with these records, parsed; None if the zone already has the same records. Call this in a thread."""
     if zone.records == records:
         return None
     updated = with_records(zone, records)

@@ -65,7 +65,7 @@ class _Followed:
 
 
 class SecondaryZones:
-    """Follows the zones at the one node of several for which `is_responsible` is true. `clock` is monotonic."""
+    """Follows the secondary zones while `is_responsible` is true, as it is at only one node. `clock` is monotonic."""
 
     def __init__(
         self,
@@ -98,8 +98,8 @@ class SecondaryZones:
                 self._notified.clear()
 
     def notify(self, zone: str) -> None:
-        """Compares the zone at once: a primary server says that it has changed. If that happens during a comparison or
-        transfer, another one follows."""
+        """Compares the zone at once, because a primary server says that it has changed. If a comparison or transfer is
+        running, another comparison follows it."""
         if followed := self._followed.get(zone):
             followed.is_notified = True
             if not followed.is_running:
@@ -188,8 +188,8 @@ def _has_same_records(first: Zone, second: Zone) -> bool:
 
 
 def next_check(zone: Zone, *, failed: bool) -> int:
-    """Seconds until the next comparison: the refresh interval of the SOA record, or after a failure the retry interval,
-    within the limits."""
+    """Seconds until the next comparison: the SOA record's refresh interval, or its retry interval after a failure. The
+    result is between MIN_REFRESH and MAX_REFRESH."""
     soa = zone.contents.sets.get(zone.contents.origin, {}).get(RdataType.SOA)
     if soa is None:
         return MIN_REFRESH

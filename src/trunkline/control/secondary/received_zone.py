@@ -30,7 +30,7 @@ class ReceivedZone(TransactionManager):
         self.is_whole = whole
         self.origin = zone.contents.origin
         self.changed: Mapping[Key, Mapping[RdataType, Rdataset]] = {}
-        """The changed record sets; empty if deleted. Each is divided by the type that it covers, as RRSIG sets are."""
+        """The changed record sets; a deleted set is empty. Each is divided by covered type, which matters for RRSIG."""
 
     def writer(self, replacement: bool = False) -> Transaction:
         """See TransactionManager."""

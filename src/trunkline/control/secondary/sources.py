@@ -1,7 +1,7 @@
 """The address that NOTIFY and zone transfers leave from.
 
-Other name servers accept both only from addresses that they know: the addresses that a node answers at. The system
-would select any address of the machine.
+Other name servers accept both only from addresses that they know: the addresses that a node answers at. Left to itself,
+the system could select any address of the machine.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ class Sources:
         self._accepted: dict[str, str | None] = {}
 
     def targets(self, server: str) -> Iterator[Target]:
-        """The targets for a server as a zone's document names it, one for each source address to try."""
+        """One target for each source address to try. `server` is written as in a zone's document."""
         address, port = read_primary(server)
         for source in self.towards(address):
             yield Target(address, port, destinations=self._destinations, source=source)
@@ -60,7 +60,7 @@ class Sources:
 
 
 def known_addresses(chosen: Sequence[str], dns: Iterable[tuple[str, int]]) -> Sequence[str]:
-    """The addresses that an operator chose and, for a family without any, the addresses that the node answers at."""
+    """The source addresses that an operator chose. For an address family without any, the node's DNS addresses."""
     families = {family_of(address) for address in chosen}
     others = (host for host, _ in dns if family_of(host) not in families and not ip_address(host).is_unspecified)
     return *chosen, *dict.fromkeys(others)
