@@ -1,1 +1,1 @@
-"""A running node: its loops, and what each of them keeps; start reading at `node.py`."""
+"""A running node: its loops and their state. Start reading at `node.py`."""

@@ -1,4 +1,4 @@
-"""Passes each alert to the delivery once. After a restart, sends those that were not delivered."""
+"""Passes each alert to the delivery once. After a restart, sends the alerts that were not delivered."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ MAX_HELD_ALERTS = 10_000
 """Maximum number of alerts that a node keeps for another node."""
 
 ALL_NODES = "all"
-"""Replaces the name of the node in alerts about a problem of several nodes. One of them sends it."""
+"""Replaces the node's name in an alert about a problem that several nodes share. Only one node sends such an alert."""
 
 SHARED_PROBLEM_SPREAD = 10.0
 """Seconds within which all nodes notice a shared problem: the former sender may have sent its alert earlier."""
@@ -49,9 +49,11 @@ class AlertDelivery(Protocol):
 class AlertSender:
     """Passes each alert to the delivery once. `config` returns the newest documents.
 
-    If there are several nodes, only the one where `is_sender()` is True sends alerts about addresses and pools. The
-    others keep them for HOLD_TIME. If the sender fails, the next one sends what is missing. `last` is the time of the
-    last event that this node sent an alert for. `console_url` is the URL of this node's console, if it has one.
+    If there are several nodes, only the node where `is_sender()` is True sends alerts about addresses and pools. The
+    other nodes keep these alerts for HOLD_TIME, so that the next sender can send what a failed sender has missed.
+
+    `last` is the time of the last event that this node sent an alert for. `console_url` is the URL of this node's
+    console, if it has one.
     """
 
     def __init__(self, delivery: AlertDelivery, config: Callable[[], Config]) -> None:
@@ -81,8 +83,8 @@ class AlertSender:
                 self._hand_over(alert, _not_reached(alert, delivered, groups))
 
     def release(self, after: float) -> None:
-        """Called when this node becomes the sender. Sends the kept alerts for events later than `after`, the last event
-        that the former sender sent an alert for."""
+        """Called when this node becomes the sender. Sends the kept alerts for events later than `after`, which is the
+        time of the former sender's last alert."""
         since = max(after, time.time() - HOLD_TIME)
         held = list(self._held)
         self._held = deque(maxlen=MAX_HELD_ALERTS)
@@ -94,7 +96,8 @@ class AlertSender:
     def _hand_over(self, alert: Alert, groups: Sequence[ContactGroup]) -> None:
         self._sent[_id(alert)] = None
         if len(self._sent) > MAX_REMEMBERED_ALERTS:
-            del self._sent[next(iter(self._sent))]
+            oldest = next(iter(self._sent))
+            del self._sent[oldest]
         is_for_all_nodes = alert.kind != NODE or alert.key == ALL_NODES
         if is_for_all_nodes and not self.is_sender():
             self._held.append((alert, groups))
@@ -121,7 +124,7 @@ def _not_reached(
 ) -> list[ContactGroup]:
     """The groups of an alert, with only the channels that it was not delivered to.
 
-    `delivered` has the titles of the other channels, by alert number and group.
+    `delivered` has the titles of the channels that were reached, by alert number and group.
     """
     remaining = []
     for name in alert.groups:

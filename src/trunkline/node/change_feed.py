@@ -23,7 +23,7 @@ class ChangeFeed:
         self._notifying: set[asyncio.Task[None]] = set()
 
     async def notify(self, touched: Set[Key] | None = None) -> None:
-        """Notes a change. `touched` are the documents whose status may have changed; None if everything may have."""
+        """Notes a change. `touched` are the documents whose status may have changed; None stands for all documents."""
         async with self._changed:
             self.count += 1
             self._recent.append(touched)
@@ -36,7 +36,7 @@ class ChangeFeed:
         task.add_done_callback(self._notifying.discard)
 
     def since(self, count: int) -> Set[Key] | None:
-        """The documents whose status may have changed since `self.count` was `count`; None if all may have."""
+        """The documents whose status may have changed since `self.count` was `count`; None stands for all documents."""
         missed = self.count - count
         if not 0 <= missed <= len(self._recent):
             return None

@@ -1,7 +1,7 @@
 """Saves all documents in a journal next to the snapshot. A node uses them when it cannot read its store.
 
-Each write of the store appends a group, which ends with its revision. A change of a large document is saved as a row of
-the kind REPLACED, which has only the replacements in the document's text.
+Each write of the store appends a group of rows, which ends with the write's revision. A change of a large document is
+saved as a row of the kind REPLACED, which has only the replacements in the document's text.
 """
 
 from __future__ import annotations
@@ -37,8 +37,10 @@ REPLACED = "replaced"
 
 
 class DocumentsFile:
-    """`follow` writes the file. The other methods must not be called at the same time; they block, so call them in a
-    thread."""
+    """The journal of all documents. `follow` keeps it up to date.
+
+    The other methods block, so call them in a thread, and never while `follow` runs.
+    """
 
     def __init__(self, path: Path, problems: Problems) -> None:
         self._journal = Journal(path)
@@ -70,7 +72,7 @@ class DocumentsFile:
             self._is_outdated = False
         self._problems.clear(PROBLEM)
         async for written in store.watch(revision):
-            # The store still has a small write in memory, so this need not wait until it has to be read again.
+            # A small write is appended at once, while the store still has it in memory. Later it would be read again.
             run = asyncio.to_thread if len(written.changes) <= MAX_OBJECTS_IN_LOOP else in_background
             await run(self._append, written)
             del written  # it may be large
@@ -82,8 +84,8 @@ class DocumentsFile:
         self._journal.append((_row(change, written.revision) for change in written.changes), written.revision)
 
     def complete(self, config: Config) -> None:
-        """Saves these documents if the file lacks some of their writes, because the store failed before `follow` read
-        them. These writes were acknowledged, and this may be the only copy."""
+        """Saves these documents if the file lacks some of their writes, as it does when the store fails before `follow`
+        has read them. Those writes were acknowledged, and `config` may be their only copy."""
         if (self._journal.last() or 0) >= config.revision:
             return
         rows = ((*key, config.revisions[key], body_of(document)) for key, document in config.documents.items())
@@ -134,7 +136,7 @@ def _documents(rows: Iterable[Row]) -> Iterator[StoredDocument]:
 
 
 def _with_diffs(document: StoredDocument, diffs: Mapping[Revision, list[Replacement]]) -> StoredDocument:
-    """The document after the diffs that are newer than it is."""
+    """The document with the diffs of all later revisions applied."""
     revisions = [revision for revision in diffs if revision > document.revision]
     if not revisions:
         return document

@@ -1,4 +1,4 @@
-"""Converts events to log entries of the store, and back, and queues events until the store can be written.
+"""Converts between events and log entries of the store, and queues events until the store can be written.
 
 The size of the queue is limited, but the newest statuses are never dropped."""
 
@@ -22,13 +22,13 @@ from trunkline.results.logs import DeliveryResult
 from trunkline.store.contract import ALERT, DELIVERY, STATUS, SWITCH, LogEntry
 
 MAX_WAITING_PUBLICATIONS = 1000
-"""Publications that may wait. Above this, only the last statuses and alerts of the oldest ones are kept."""
+"""Publications that may wait. Above this, the oldest are combined: only their last statuses and their alerts remain."""
 
 MAX_ROWS = 100_000
-"""Log entries that may wait. Above this, the oldest publications are combined in the same way."""
+"""Log entries that may wait. Above this, the oldest publications are combined too."""
 
 MAX_ALERTS = 10_000
-"""Alerts that are kept of the combined publications."""
+"""Alerts that are kept when publications are combined."""
 
 ROWS_AT_ONCE = 10_000
 """Maximum number of log entries that are written together, unless a single publication has more."""
@@ -67,12 +67,12 @@ class PendingQueue:
         """Adds events at the end, unless they are empty."""
         if events.rows:
             self._waiting.append(events)
-            self._bound()
+            self._shrink_to_limits()
 
     def put_back(self, events: Sequence[PendingEvents]) -> None:
         """Puts events back at the beginning."""
         self._waiting.extendleft(reversed(events))
-        self._bound()
+        self._shrink_to_limits()
 
     def take(self) -> list[PendingEvents]:
         """Removes and returns the oldest events, with at most ROWS_AT_ONCE entries."""
@@ -83,7 +83,8 @@ class PendingQueue:
             rows += taken[-1].rows
         return taken
 
-    def _bound(self) -> None:
+    def _shrink_to_limits(self) -> None:
+        """Combines the oldest publications until the queue is within its limits."""
         waiting = self._waiting
         while self._is_too_large():
             oldest = waiting.popleft()

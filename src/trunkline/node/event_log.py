@@ -44,7 +44,7 @@ PROBLEM_DELAY = 5.0
 
 
 class EventLog:
-    """Use it only in the event loop's thread.
+    """Turns changes of health, answers and problems into alerts and log entries. Only for the event loop's thread.
 
     `config` returns the newest documents. `node` is the name of this node in alerts. Errors while writing the logs are
     reported to `problems`. `situation` has the functions that find what is wrong now.
@@ -133,7 +133,7 @@ class EventLog:
             self._creating_alerts = asyncio.create_task(self._create_alerts())
 
     async def _create_alerts(self) -> None:
-        """Creates the alerts of each publication, in order. In a thread, because many addresses may fail at once."""
+        """Creates the alerts of each publication, in order. Uses a thread, because many addresses may fail at once."""
         while self._without_alerts:
             events, changes, situation = self._without_alerts[0]
             alerts = await self._alerts_for(changes, situation, events.at)
@@ -141,7 +141,7 @@ class EventLog:
             self._send(PendingEvents(events.at, events.statuses, alerts, events.switches))
 
     async def _alerts_for(self, changes: Sequence[StatusChange], situation: Situation, now: float) -> list[Alert]:
-        """The alerts for these changes, and the alerts that have waited until now. Sets the timer for the next one."""
+        """The alerts for these changes, and the delayed alerts that are due. Sets the timer for the next due alert."""
         async with self._using_gate:
             if not changes and (self._gate.is_empty or not situation.config.documents):
                 return []
@@ -172,7 +172,7 @@ class EventLog:
         self._send(PendingEvents(now, alerts=[alert]))
 
     def _is_left_out(self, event: Event, problem: NodeProblem) -> bool:
-        """Whether another node sends an alert about the cause."""
+        """Whether to send no alert for this event, because another node sends an alert about its cause."""
         if event is Event.NODE_PROBLEM and problem.reason.codes & PRIMARY_GONE:
             self._left_out.add(problem.code)
             return True
@@ -219,17 +219,18 @@ class EventLog:
         return True
 
     def _delivery_entries(self, delivered: Iterable[tuple[float, DeliveryResult]]) -> Iterator[LogEntry]:
-        """The log entries of delivery results. The alerts themselves are logged before. Results of alerts that were
-        dropped, because too many waited, are ignored."""
+        """The log entries of delivery results; their alerts are logged already. A result is ignored if its alert was
+        dropped from the full queue."""
         for at, outcome in delivered:
             number = self._numbers.get(outcome.alert, outcome.alert)
-            if number >= 0:
+            if number >= 0:  # otherwise it is still the temporary number
                 yield delivery_entry(at, outcome, number)
 
     def _remember_numbers(self, alerts: Iterable[Alert], numbers: Iterable[int]) -> None:
         self._numbers.update(zip((alert.number for alert in alerts), numbers, strict=False))
         while len(self._numbers) > MAX_ROWS:
-            del self._numbers[next(iter(self._numbers))]
+            oldest = next(iter(self._numbers))
+            del self._numbers[oldest]
 
 
 class NodeAlerts:

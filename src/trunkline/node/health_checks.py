@@ -19,11 +19,11 @@ from trunkline.results.checks import TaskState
 from trunkline.runtime.threads import off_loop
 
 MIN_CLOCK_STEP = 0.5
-"""Seconds by which the clock must have been set to matter."""
+"""A jump of the clock counts only if it is larger than this many seconds."""
 
 
 class _ChangedTasks(NamedTuple):
-    """New tasks, which replace the `former` ones, or all tasks if `former` is None."""
+    """New tasks. They replace the tasks in `former`, or all tasks if `former` is None."""
 
     former: Mapping[Task, ExpectedTask] | None
     expected: Mapping[Task, ExpectedTask]
@@ -138,8 +138,8 @@ class HealthChecks:
     def _earlier_reports(self, config: Config) -> list[Report]:
         """The loaded reports of other locations, with new expiry times.
 
-        Without them the location that reports first after a start would decide alone. A report that had expired before
-        the last check of its task stays expired: its location was silent.
+        Without these reports, the first location to report after a start would decide alone. A report that had expired
+        before the last check of its task stays expired: its location was silent.
         """
         loaded = self._loaded_reports
         self._loaded_reports = ()

@@ -1,4 +1,4 @@
-"""Files in the state folder: written whole, and then appended to, so that a change does not write everything again.
+"""Files in the state folder that are written whole and then appended to, so that a change does not rewrite everything.
 
 A journal has a line of JSON for each row, `[kind, key, revision, body]`, in groups. A row replaces an earlier one with
 the same kind and key; the body of a deleted row is null. Each group is closed by an end marker: a line with a value
@@ -42,7 +42,7 @@ class Journal:
         self._lock = Lock()
         self._appended_since_begin: list[bytes] | None = None
         self._whole_size: int | None = None
-        """The size of the file when this process last wrote it whole, or else before its first change."""
+        """The size of the file when this process last wrote it whole. If it never did, the size at its first append."""
 
     @property
     def is_too_large(self) -> bool:
@@ -50,12 +50,12 @@ class Journal:
         return self._whole_size is not None and self.path.stat().st_size > 2 * self._whole_size + SPARE_BYTES
 
     def begin(self) -> None:
-        """Called before the rows for the next `write` are collected. That write keeps what is appended after this."""
+        """Call this before collecting the rows for the next `write`, which keeps all groups appended from now on."""
         with self._lock:
             self._appended_since_begin = []
 
     def write(self, rows: Iterable[Row], end: object) -> None:
-        """Replaces the whole content atomically. If this raises OSError, the file still has the old one."""
+        """Replaces the whole content atomically. If this raises OSError, the file still has its old content."""
         new = write_beside(self.path, _lines(rows, end))
         with self._lock:
             if self._appended_since_begin:
@@ -65,7 +65,7 @@ class Journal:
             new.replace(self.path)
 
     def append(self, rows: Iterable[Row], end: object, *, sync: bool = True) -> None:
-        """Appends a group. Without `sync` it survives if the process is killed, but not a power failure."""
+        """Appends a group. Without `sync` the group survives a killed process, but not a power failure."""
         with self._lock:
             if self._whole_size is None:
                 self._whole_size = self.path.stat().st_size if self.path.exists() else 0
@@ -77,7 +77,7 @@ class Journal:
                 append(self.path, group, sync=sync)
 
     def read(self) -> tuple[dict[tuple[str, str], Row], Any]:
-        """The rows by kind and key, and the last end marker. Reading stops at a damaged line, with the marker None."""
+        """The rows by kind and key, and the last end marker. A damaged line ends reading; the marker is then None."""
         rows: dict[tuple[str, str], Row] = {}
         group: list[Row] = []
         end = None
@@ -106,7 +106,7 @@ class Journal:
             return None
         if start > 0:
             lines = lines[1:]  # the tail may begin in the middle of a line
-        if unfinished or not lines or not lines[-1].isalnum():
+        if unfinished or not lines or not lines[-1].isalnum():  # an end marker is a number, true or false
             return None
         return json.loads(lines[-1])
 

@@ -14,7 +14,7 @@ from trunkline.results.answers import AnswerChange
 from trunkline.store.contract import MOMENT, LogEntry
 
 MAX_GROUPS = 100
-"""Groups of changes that are kept of one moment. The groups with the most access domains are kept."""
+"""Groups of changes that are kept for one moment: those with the most access domains."""
 
 
 def moment_entry(at: float, changes: Sequence[AnswerChange]) -> LogEntry:

@@ -121,11 +121,11 @@ class Node:
         self.writing = WriteLock(self.problems)
         """Hold this lock to write documents."""
         self.unreadable_by_others: Callable[[Iterable[Document]], Sequence[Problem]] = lambda documents: ()
-        """Finds what nodes of older releases could not read of these objects. Replication sets it."""
+        """Finds the parts of these objects that nodes of older releases could not read. Replication sets it."""
         self.staged = StagedDocuments(place)
         """The documents that this node may answer with during a staged rollout."""
         self._opened_store: Store | None = None
-        """The store from the moment it is open, before `documents` offers it."""
+        """The store as soon as it is open. `documents.store` has it only after the documents are read."""
 
         self._checks = HealthChecks(prober, place, self._report_received, checks_at_once)
         self.health = self._checks.health
@@ -191,7 +191,7 @@ class Node:
         self.documents.tasks = self._event_log.keep, self._run_loops_with_store
 
     def _all_loops(self) -> Sequence[Loop]:
-        """The loops that derive state. Only a loop of a higher layer is added elsewhere, by `serve.server`."""
+        """The loops that derive state. `serve.server` adds one more, which belongs to a higher layer."""
         check_problems = CheckProblems(self.scheduler)
         return (
             self._active_members,
@@ -340,7 +340,7 @@ class Node:
         return self._changes.count
 
     def changed_since(self, changes: int) -> Set[Key] | None:
-        """The addresses, pools and access domains whose status may have changed since then; None if all may have."""
+        """The addresses, pools and access domains whose status may have changed since then; None stands for all."""
         return self._changes.since(changes)
 
     @property
@@ -373,7 +373,8 @@ class Node:
         return await self._changes.until(lambda: self.answers_by(revision), within)
 
     def answers_by(self, revision: int) -> bool:
-        """Whether this node answers with that revision. If it only changes overrides, publishing these is enough."""
+        """Whether this node answers from that revision. For a revision that changes only overrides, it is enough that
+        the overrides are published."""
         if self.staged.is_urgent(revision):
             return self.followed >= revision
         return self.publisher.compiled.config.revision >= revision
@@ -399,7 +400,7 @@ class Node:
     async def notify_change(self, touched: Set[Key] | None = None) -> None:
         """Notifies waiting clients of a change that was not a publication.
 
-        `touched` are the documents whose status may have changed; None if all may have.
+        `touched` are the documents whose status may have changed; None stands for all documents.
         """
         await self._changes.notify(touched)
 
@@ -419,7 +420,7 @@ class Node:
         self.loops.cluster.earliest_clock = earliest
 
     def release_alerts(self, after: float) -> None:
-        """Sends the alerts that were left to another node, for events after its last alert."""
+        """Sends the alerts that this node had left to the former sender, for events later than `after`."""
         self._event_log.alerts.release(after)
 
     def send_status(self) -> None:
@@ -438,7 +439,7 @@ class Node:
         return self._publishing.needs_store
 
     def can_answer_without_documents(self) -> bool:
-        """Answers with the last snapshot, if there is one. Nothing is checked then."""
+        """Begins to answer from the last snapshot; False if there is none. No health checks run in that state."""
         return self._publishing.answer_from_disk()
 
     async def store_opened(self, store: Store) -> None:

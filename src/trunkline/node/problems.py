@@ -40,7 +40,7 @@ DNS_OVERLOAD = "dns_overload"
 """The code for more queries than this node can answer."""
 
 SHARED = frozenset({ROLLOUT, CLOCKS, CANNOT_CHECK, LOCATIONS_SILENT, LOCATIONS_CUT_OFF})
-"""Several nodes have these problems at the same time, and one of them sends the alert."""
+"""Problems that several nodes have at the same time. Only one node sends the alert."""
 
 ALERT_DELAYS = {LOCATIONS_SILENT: 55.0}
 """Seconds for which these problems must last before an alert is sent. The restart of an agent takes less."""
@@ -51,7 +51,7 @@ PRIMARY_GONE = frozenset({"node_silent", "node_unreachable"})
 
 @dataclass(frozen=True, slots=True)
 class NodeProblem:
-    """A part of the node that does not work since a time (seconds since the epoch).
+    """A part of the node that does not work. `since` is when the problem began, in seconds since the epoch.
 
     `code` identifies the part, such as "store". `reason` says what is broken, why, and what still works.
     """

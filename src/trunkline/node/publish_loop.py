@@ -39,7 +39,7 @@ FINAL_PUBLICATION_TIMEOUT = 60.0
 """Seconds that a stopping node waits until the last write is published."""
 
 MAX_TOUCHED = 1000
-"""After a publication that concerns more documents, the status of every document counts as changed."""
+"""If a publication concerns more documents than this, the status of every document counts as changed."""
 
 MAX_NAMED_DOCUMENTS = 5
 """Documents that a problem names."""
@@ -80,7 +80,7 @@ class _TableRequest(NamedTuple):
 
 
 class PublishLoop:
-    """Publishes documents, line tables and verdicts when there are new ones. Call `wake` for this.
+    """Publishes new documents, line tables and verdicts. Call `wake` when there are any.
 
     With `takes_over`, this process replaces one that still answers, so it must not start without the store.
     """
@@ -111,9 +111,9 @@ class PublishLoop:
         self._touched: set[Key] | None = set()
         self._rejection: _Rejection | None = None
         self._replace_all = True
-        """The next update replaces the whole content of the engine, because that is unknown."""
+        """Whether the next update must replace the whole content of the engine, because that content is unknown."""
         self._with_overrides = Config(), 0
-        """Documents that were published with the overrides of a rejected revision, and that revision."""
+        """The documents that were published with the overrides of a rejected revision, and that revision's number."""
         self._table_request: _TableRequest | None = None
 
     @property
@@ -151,7 +151,7 @@ class PublishLoop:
 
     @property
     def needs_store(self) -> bool:
-        """Whether an old process still answers. It may have newer documents than those saved, so these are not used."""
+        """Whether an old process still answers. Its documents may be newer than the saved copy, which is not used."""
         return self._takes_over and not self.published
 
     def wake(self) -> None:
@@ -176,8 +176,8 @@ class PublishLoop:
         self._work.set()
 
     async def use_table(self, table: LineTable) -> None:
-        """Publishes another line table, and returns when it is in use. Raises NotReady before the node answers, and the
-        internal error that prevents it."""
+        """Publishes another line table, and returns when it is in use. Raises NotReady before the node answers. An
+        internal error of the publication is raised too."""
         if not self.published:
             raise NotReady(str(self.reason))
         done = asyncio.get_running_loop().create_future()
@@ -267,8 +267,8 @@ class PublishLoop:
         return self._rejection is not None and self._rejection.config is config
 
     async def _publish_documents(self, config: Config) -> bool:
-        """Publishes documents. After an internal error it returns False, and they are rejected until they change or
-        RESTART_DELAY has passed."""
+        """Publishes documents. Returns False after an internal error; the documents are then rejected until they change
+        or RESTART_DELAY has passed."""
         try:
             await self._send(config)
         except Exception as error:
@@ -285,7 +285,7 @@ class PublishLoop:
         return True
 
     async def _publish_overrides(self, rejected: Config) -> None:
-        """Publishes only the overrides of rejected documents, together with the other documents published before."""
+        """Publishes only the overrides of rejected documents. All other documents stay as they were published."""
         published = self._publisher.compiled.config
         with_overrides = with_urgent_changes(published, rejected)
         if with_overrides is not published:

@@ -40,7 +40,8 @@ MAX_CHANGES = 10_000
 """Maximum number of changed answers that are logged per update."""
 
 MAX_COMPARED_AT_ONCE = 1000
-"""If documents affect more access domains, their writer does not wait until the answers are compared for the logs."""
+"""If documents affect more access domains than this, the answers are compared for the logs later, so that the writer
+need not wait."""
 
 NO_CHANGES = FirstChanges((), 0)
 
@@ -49,8 +50,8 @@ NO_CHANGES = FirstChanges((), 0)
 class EngineState:
     """What the engine answers with, and what it follows from.
 
-    `availability` is what answers use, `current` the same without the brake. They differ only while the brake holds
-    addresses; `held` then has their published statuses.
+    `availability` is what answers use. `current` is what they would use without the brake. The two differ only while
+    the brake holds addresses; `held` then has the published statuses of these addresses.
     """
 
     compiler: Compiler
@@ -74,10 +75,13 @@ class EngineState:
 class EngineUpdate:
     """What changed when the engine was updated, for logs, alerts and watchers.
 
-    `at` is in seconds since the epoch. `current` is the availability without the brake, `held` the addresses for which
-    answers use an earlier status because of the brake. `changes` are the first changed answers, and `left_out` is the
-    number of the others. `keys` are the recompiled access domains. `reevaluated` are the addresses and pools whose
-    status was determined again; all others have the same status as before.
+    at           seconds since the epoch
+    current      the availability without the brake
+    held         the addresses for which answers use an earlier status because of the brake
+    changes      the first changed answers
+    keys         the recompiled access domains
+    reevaluated  the addresses and pools whose status was determined again; all others have the same status as before
+    left_out     the number of changed answers that are not in `changes`
     """
 
     at: float
@@ -99,7 +103,7 @@ class _Publication(NamedTuple):
 
 
 class _PostponedComparison(NamedTuple):
-    """An update that was notified without its changed answers, and the states before and after it."""
+    """An update that was passed to `notify` without its changed answers, and the states before and after it."""
 
     update: EngineUpdate
     before: EngineState
@@ -161,8 +165,8 @@ class Publisher:
     ) -> None:
         """Publishes documents. `replace_all` replaces the whole content of the engine, as at the start.
 
-        `changed` are the addresses whose verdicts changed since the last update. They keep their status here, and
-        `publish_health` decides whether the brake lets it change.
+        `changed` are the addresses whose verdicts changed since the last update. They keep their published status for
+        now: `publish_health` decides whether the brake lets it change.
 
         This always runs in a thread, because compiling one large zone can take seconds. Call
         `notify_postponed_changes` before the next update.
@@ -304,7 +308,7 @@ class Publisher:
         return frozen_statuses(config, current, {**not_yet_decided, **self._statuses_still_held(config)})
 
     def _held_after(self, config: Config, frozen: Mapping[str, Status]) -> Frozen | None:
-        """What the brake still holds of these statuses."""
+        """The part of these statuses that the brake still holds; None if it holds none."""
         if self.held is None:
             return None
         statuses = {name: status for name, status in frozen.items() if name in self.held.statuses}
@@ -355,8 +359,8 @@ async def _answer_changes(before: EngineState, after: EngineState, keys: Collect
 
 
 def _is_decisive(before: Status | None, after: Status | None) -> bool:
-    """Whether answers or their reasons can depend on this change of an address. They cannot if it was available on all
-    lines and still is, as after its first check."""
+    """Whether answers or their reasons can depend on this change of an address. They cannot if the address was
+    available on all lines and still is, as after its first check."""
     return not (_is_available_everywhere(before) and _is_available_everywhere(after))
 
 

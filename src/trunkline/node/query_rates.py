@@ -21,7 +21,7 @@ WINDOW = 60.0
 """Seconds over which rates are averaged."""
 
 SAMPLE_INTERVAL = 10.0
-"""Seconds between two samples, so that old queries leave the window in such steps."""
+"""Seconds between two samples. Old queries leave the window in steps of this length."""
 
 MAX_SAMPLE_AGE = 2.0
 """Seconds for which a sample is new enough for readers."""
@@ -76,7 +76,7 @@ class QueryMeter:
             if now - self._sampled_at >= MAX_SAMPLE_AGE:
                 self._sample(now)
             if self._sum is None:
-                self._sum = _added(self._steps)
+                self._sum = _add_up(self._steps)
             return self._sum
 
     def take(self) -> Counted:
@@ -97,10 +97,10 @@ class QueryMeter:
         newest = self._new_queries(now - self._sampled_at)
         self._sampled_at = now
         self._sum = None
-        self._untaken = _added([self._untaken, newest])
+        self._untaken = _add_up([self._untaken, newest])
         steps = self._steps
         if steps and steps[-1].seconds < SAMPLE_INTERVAL:
-            newest = _added([steps.pop(), newest])
+            newest = _add_up([steps.pop(), newest])
         steps.append(newest)
         while sum(step.seconds for step in steps) - steps[0].seconds >= WINDOW:
             steps.popleft()
@@ -130,7 +130,7 @@ class QueryMeter:
         self._counters = counters
         self._total = total
         self._unfollowed = unfollowed
-        return Counted(seconds if followed else 0.0, counts, left_out)  # the time of a start does not count
+        return Counted(seconds if followed else 0.0, counts, left_out)  # the node's start-up time does not count
 
 
 def _difference(before: _Counters | None, after: _Counters) -> Sequence[int]:
@@ -141,7 +141,7 @@ def _difference(before: _Counters | None, after: _Counters) -> Sequence[int]:
     return gained if min(gained) >= 0 else after.queries
 
 
-def _added(steps: Iterable[Counted]) -> Counted:
+def _add_up(steps: Iterable[Counted]) -> Counted:
     seconds = 0.0
     counts: dict[tuple[str, Lines], Sequence[int]] = {}
     left_out = 0
@@ -155,7 +155,7 @@ def _added(steps: Iterable[Counted]) -> Counted:
 
 @lru_cache(1000)
 def _shared(lines: Lines) -> Lines:
-    """One object for the equal lines of thousands of names."""
+    """Returns one shared object for equal lines, which thousands of names have."""
     return lines
 
 

@@ -1,4 +1,4 @@
-"""Collects from the parts of a node what the next process needs to continue, and gives it back to them at a start."""
+"""Collects the state that the next process needs from the parts of a node, and hands it back to them at a start."""
 
 from __future__ import annotations
 
@@ -92,6 +92,6 @@ class RestartState:
         return snapshot, state
 
     def _table_number(self) -> int | None:
-        """The number of the line table in use; None while `line_tables` does not have it as the current one yet."""
+        """The number of the published line table; None while `line_tables` has not yet recorded it as current."""
         current = self._line_tables.current
         return current.number if current.table is self._publisher.table else None

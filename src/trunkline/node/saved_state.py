@@ -27,7 +27,7 @@ MAX_TOKENS = 1000
 
 @dataclass(frozen=True, slots=True)
 class TokenUse:
-    """The time (seconds since the epoch) and the client's address, which is empty if it is not known."""
+    """One use of a token: its time, in seconds since the epoch, and the client's address, empty if unknown."""
 
     at: float
     address: str
@@ -151,7 +151,7 @@ def _reason(row: Mapping[str, Any]) -> Reason:
 
 
 RELEASED = ("health.json", "health_changes.jsonl", "token_uses.json")
-"""The files in which version 0.1.0 saved the state. They are deleted when the new one is written."""
+"""The files in which version 0.1.0 saved the state. They are deleted when the journal of the state is written."""
 
 
 def read_released(folder: Path) -> tuple[list[Row], bool]:

@@ -20,13 +20,14 @@ MAX_SERIES = 1000
 """Series of each kind that are kept when a step ends."""
 
 MAX_NEW_SERIES = 200
-"""Further series of each kind until the step ends. All ranges together take 50 MB at most, in memory and on disk."""
+"""Series of each kind that may be added on top of MAX_SERIES until the step ends. With these limits, all ranges
+together take at most 50 MB, in memory and on disk."""
 
 SPARSE_KINDS = (SeriesKind.ACCESS_DOMAIN_LINE_QUERIES, SeriesKind.ADDRESS_QUERIES, SeriesKind.POOL_QUERIES)
 """Kinds whose keys are left out while they have no queries. Their divisor is the series SECONDS."""
 
 SECONDS = "seconds"
-"""The kind and the key of the series that has, as its divisors, the seconds for which queries were counted."""
+"""The kind and the key of a special series. Its divisors are the seconds for which queries were counted."""
 
 FLOAT_BYTES = array("f").itemsize
 
@@ -125,7 +126,7 @@ class SeriesTable:
             steps.divisors[-1] += divisor
 
     def _advance_and_align(self, finer: SeriesTable) -> Mapping[int, slice]:
-        """Moves on to the time of a finer table. Returns its steps that belong to each index of this table."""
+        """Advances to the time of a finer table. Returns, for each index of this table, the finer steps within it."""
         ratio = self._step_seconds // finer._step_seconds
         last_shared = finer._last_step // ratio
         self._move_to(max(self._last_step, last_shared))

@@ -108,7 +108,7 @@ class SeriesRecorder:
         self._last_sample = current
         sums: dict[SeriesKind, Sums] = {}
         seconds = 0.0
-        # After any other interval, the process was suspended or the clock was set.
+        # An interval outside these limits means that the process was suspended or the clock was set.
         if previous and 0 < at - previous.traffic.at < 2 * STEP:
             seconds = at - previous.traffic.at
             sums |= query_sums(previous.traffic, current.traffic)
@@ -137,15 +137,15 @@ class SeriesRecorder:
 
 
 def _seconds_until_next_sample(now: float) -> float:
-    """At least one second, so that no minute is sampled twice."""
+    """Seconds until the next SAMPLE_SECOND, but at least one, so that no minute is sampled twice."""
     earliest = now + 1
     return 1 + (SAMPLE_SECOND - earliest) % 60
 
 
 def divided_sums(counts: Counts, published: EngineState, seconds: float) -> dict[SeriesKind, Sums]:
-    """The queries by line of each access domain, and by the address and pool that the present answers send them to.
+    """The queries of each access domain by line, and the queries that present answers send to each address and pool.
 
-    Of each kind, only the MAX_SERIES keys with the most queries are returned.
+    For each kind, only the MAX_SERIES keys with the most queries are returned.
     """
     lines = Counter[str]()
     for (key, codes), queries in counts.items():

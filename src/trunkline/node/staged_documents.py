@@ -23,13 +23,13 @@ from trunkline.runtime.logs import log
 MAX_WAITING = 16
 """Maximum number of revisions that wait. Older ones are kept because the first nodes may have skipped the newest."""
 
-MAX_URGENT = 1000
+MAX_URGENT_REVISIONS = 1000
 """Maximum number of remembered revisions that changed nothing that has to wait."""
 
 
 @dataclass(frozen=True, slots=True)
 class WaitingRevision:
-    """Documents that have been waiting `since` a time of the monotonic clock.
+    """Documents that wait for the first nodes. `since` is when they began to wait, on the monotonic clock.
 
     `first` is the revision that began to wait. Later ones up to `config.revision` only changed overrides and the like.
     `skipped` are the first nodes that were unreachable before it was written.
@@ -46,7 +46,7 @@ class WaitingRevision:
 
 
 class _WaitingTable(NamedTuple):
-    """A line table that has been waiting `since` a time of the monotonic clock."""
+    """A line table that waits for the first nodes. `since` is when it began to wait, on the monotonic clock."""
 
     since: float
     reason: Reason
@@ -64,7 +64,8 @@ class FirstNodes(Protocol):
         ...
 
     async def announce(self, revision: int) -> None:
-        """Called on a first node before it uses a revision: if it fails then, the others must know that it had it."""
+        """Called on a first node before it uses a revision. If the node then fails, the other nodes must know that it
+        had the revision."""
         ...
 
     def choose(self, waiting: Sequence[WaitingRevision]) -> WaitingRevision | Reason:
@@ -89,7 +90,7 @@ class StagedDocuments:
         self._newest = Config()
         self._waiting: deque[WaitingRevision] = deque(maxlen=MAX_WAITING)
         self._waits_since = 0.0
-        self._urgent: deque[int] = deque(maxlen=MAX_URGENT)
+        self._urgent: deque[int] = deque(maxlen=MAX_URGENT_REVISIONS)
 
     @property
     def waits(self) -> bool:
@@ -111,16 +112,17 @@ class StagedDocuments:
     @property
     def is_newest_late(self) -> bool:
         """Whether the newest revision or the line table has waited for longer than `settings.rollout.wait`."""
-        return (self.waits and self._is_over(self._waiting[-1].since)) or self._is_table_late
+        return (self.waits and self._has_waited_too_long(self._waiting[-1].since)) or self._is_table_late
 
     @property
     def is_late(self) -> bool:
-        """Whether no new revision has been applied for longer than `settings.rollout.wait` although documents wait, or
-        the line table has waited so long."""
-        return (self.waits and self._is_over(self._waits_since)) or self._is_table_late
+        """Whether documents wait and no new revision has been applied for longer than `settings.rollout.wait`, or the
+        line table has waited for that long."""
+        return (self.waits and self._has_waited_too_long(self._waits_since)) or self._is_table_late
 
     def note_table(self, reason: Reason | None, *, is_new: bool) -> None:
-        """Sets why the last selected line table waits, or None. `is_new`: it is another table than in the last call."""
+        """Records why the last selected line table waits; None if it does not. `is_new` says that the table differs
+        from the table of the last call."""
         since = self._table.since if self._table and not is_new else self._clock()
         self._table = _WaitingTable(since, reason) if reason else None
 
@@ -165,7 +167,7 @@ class StagedDocuments:
         if isinstance(chosen, Reason):
             self._reason = chosen
             return False
-        while self._waiting.popleft() is not chosen:
+        while self._waiting.popleft() is not chosen:  # drops the chosen revision and all earlier ones
             pass
         if self._waiting:
             self.begin(with_urgent_changes(chosen.config, self._newest))
@@ -187,9 +189,9 @@ class StagedDocuments:
         return self.waits and self.config.revision < revision <= self._newest.revision and not self.is_urgent(revision)
 
     def delayed(self, keys: Collection[Key]) -> set[Key]:
-        """The keys, among these, of the active members and last good addresses that this node must not write yet.
+        """The keys among these that this node must not write yet: active members and last available addresses.
 
-        It would determine them from old documents, while other nodes already use the newest ones.
+        This node would determine them from old documents, while other nodes already use the newest documents.
         """
         return delayed(keys, self.config, self._newest) if self.waits else set()
 
@@ -234,9 +236,9 @@ class StagedDocuments:
 
     @property
     def _is_table_late(self) -> bool:
-        return self._table is not None and self._is_over(self._table.since)
+        return self._table is not None and self._has_waited_too_long(self._table.since)
 
-    def _is_over(self, since: float) -> bool:
+    def _has_waited_too_long(self, since: float) -> bool:
         return self._clock() - since >= self._newest.settings.rollout.wait
 
 

@@ -48,14 +48,14 @@ PROBLEM = "state_file"
 
 STATE = "state.jsonl"
 """The name of the journal with the state, next to the snapshot. Its last line says whether the snapshot includes all
-changes of health in it."""
+changes of health that the journal has."""
 
 
 MAX_CHANGES_SHARE = 0.5
 """Maximum size of all changes relative to the whole snapshot. Above it the snapshot is written whole again."""
 
 MAX_ADDED_NAMES = 1000
-"""Maximum number of steered names in a change that is written by `add`, because a failover waits for this."""
+"""Maximum number of steered names in a change that `SnapshotFile.add` writes. A failover waits for that write."""
 
 FileMark = tuple[int, int, int]
 """Inode, size and modification time: they show whether another process has written to the file."""
@@ -130,7 +130,7 @@ class StateFile:
         if not self._may_write():
             return
         try:
-            if self._journal.is_too_large:  # only if the whole state cannot be saved
+            if self._journal.is_too_large:  # happens only while saving the whole state fails
                 return
             self._journal.append(health_rows(tallies, reports, change.held), end=False, sync=False)
             if self._one_at_a_time.acquire(timeout=RECORD_TIMEOUT / 4):
@@ -144,9 +144,9 @@ class StateFile:
             log.error(f"a change of health cannot be saved beside {self._file.path}: {error.strerror}")
 
     async def save_loop(self) -> None:
-        """Saves when `due` is set, but not more often than MIN_DELAY and MAX_SHARE allow.
+        """Saves whenever `due` is set, with a pause between two saves.
 
-        If `urgent` is set, only the shorter of these two delays applies.
+        MIN_DELAY and MAX_SHARE each ask for a pause. The longer pause applies, or the shorter if `urgent` is set.
         """
         await self.due.wait()
         while True:
@@ -202,7 +202,7 @@ def save(file: SnapshotFile, journal: Journal, snapshot: Snapshot, state: SavedS
 
 
 def load_state(journal: Journal) -> tuple[SavedState | None, bool]:
-    """The saved state, and whether the snapshot includes all changes of health in it.
+    """The saved state, and whether the snapshot includes all of the state's changes of health.
 
     The state is None if there is none or it is invalid. What follows a damaged line is ignored.
     """
@@ -223,12 +223,12 @@ def load_state(journal: Journal) -> tuple[SavedState | None, bool]:
 
 
 def is_backup(store: Path) -> bool:
-    """Whether no node has run with this store file in its present folder yet."""
+    """Whether the store file comes from a backup: it exists, but no node has run in its folder yet."""
     return store.exists() and not any(store.with_name(name).exists() for name in (DOCUMENTS, STATE, *RELEASED))
 
 
 class SnapshotFile:
-    """Writes one file. It appends only if the file is still as this object left it, because others may write too."""
+    """The file of the snapshot. Changes are appended only if no other process has written it since this object did."""
 
     def __init__(self, path: Path) -> None:
         self.path = path
@@ -242,7 +242,7 @@ class SnapshotFile:
     def add(self, before: Snapshot, after: Snapshot) -> bool:
         """Appends the change between two snapshots, without fsync.
 
-        Returns False if the file has neither of them or the change is large. The next `keep` writes it then.
+        Returns False if the file holds neither snapshot, or if the change is large. The next `keep` writes it then.
         """
         is_small_step = self._snapshot is before and bool(after.steps)  # a large change has no steps
         if not (is_small_step or self._snapshot is after):

@@ -89,9 +89,9 @@ class StatusTracker:
 
 
 def changed_since(before: Availability, held: Collection[str], update: EngineUpdate) -> Statuses:
-    """The addresses and pools whose status is not as `before`, or that the brake began or ceased to hold.
+    """The addresses and pools whose status differs from `before`, or that the brake has begun or ceased to hold.
 
-    `held` are the addresses that it held before.
+    `held` are the addresses that the brake held before.
     """
     config = update.config
     current = update.current
@@ -100,7 +100,7 @@ def changed_since(before: Availability, held: Collection[str], update: EngineUpd
     records: dict[tuple[int, bool, bool, bool], StatusRecord] = {}
 
     def record_of(status: Status, enabled: bool, is_held: bool, planned: bool) -> StatusRecord:
-        """One record for all that have the same status object, as the addresses of a large import do."""
+        """Subjects with the same status object share one record, as the addresses of a large import do."""
         key = id(status), enabled, is_held, planned
         if key not in records:
             records[key] = StatusRecord(
@@ -127,8 +127,11 @@ def _differs(before: Status | None, now: Status) -> bool:
 
 
 def worth_logging(before: StatusRecord | None, now: StatusRecord) -> bool:
-    """Whether to log a status. Reasons alone change too often, except that "not checked yet" must not stay the last
-    entry, and that the log shows when an address could not be checked."""
+    """Whether to log a status. A new reason alone is not logged, because reasons change too often.
+
+    There are two exceptions: "not checked yet" must not stay the last entry, and the log must show when an address
+    could not be checked.
+    """
     if before is None or replace(before, reason=now.reason) != now or before.down_lines != now.down_lines:
         return True
     if before.reason.codes.isdisjoint(CANNOT_CHECK) != now.reason.codes.isdisjoint(CANNOT_CHECK):
@@ -181,7 +184,7 @@ _NOWHERE = _Reach(available=False)
 
 
 def _reach(status: StatusRecord | None) -> _Reach:
-    """Where a subject with this status is available. One without a status is available everywhere."""
+    """Where a subject with this status is available. A subject without a status is available everywhere."""
     if status is None:
         return _EVERYWHERE
     if status.lines and status.status.is_split:

@@ -1,6 +1,6 @@
 """Opens the store, follows its documents, and reopens it after a failure. Releases it to a process that takes over.
 
-Without a store the node uses the last documents that it knows: those in memory or, at the start, those in the file next
+Without a store the node uses the last documents that it knows. These are in memory or, at the start, in the file next
 to the snapshot.
 """
 
@@ -41,7 +41,7 @@ SILENCE_TIMEOUT = 15.0
 """Seconds without a reply after which the store is reported as a problem. A very large write takes a few seconds."""
 
 CONFLICT_DELAY = 0.1
-"""Seconds before changes that conflict with those of others are compared with the store again."""
+"""Seconds to wait after a conflict, before the unwritten changes are compared with the store again."""
 
 SYSTEM_USER = "trunkline"
 """The author of changes that the node itself writes, as shown in the history."""
@@ -59,7 +59,7 @@ class HandoverRequested(StoreUnreadable):
 
 
 class Follower(Protocol):
-    """Uses the documents of a session: the node, which is notified through these methods."""
+    """The user of a session's documents, which is the node. The session notifies it through these methods."""
 
     @property
     def needs_store(self) -> bool:
@@ -100,7 +100,7 @@ class _UnwrittenChange:
         return edit_of(self.document, self.replaces) if self.document else Edit(*key, None, self.replaces)
 
     def may_have_written(self, stored: StoredDocument | None) -> bool:
-        """Whether this change or a superseded one has the result that is stored."""
+        """Whether the stored document is the result of this change, or of a superseded change."""
         stored_body = stored.body if stored else None
         bodies = [edit_of(document).body if document else None for document in (self.document, *self.superseded)]
         return stored_body in bodies
@@ -182,8 +182,8 @@ class StoreSession:
         idempotency_key: IdempotencyKey | None,
         recheck: Recheck | None = None,
     ) -> Revision:
-        """See Store.write. `candidate` has the documents after the edits, so that they need not be parsed again, and
-        the revision that the store must be at."""
+        """See Store.write. `candidate` has the documents after the edits, so that they need not be parsed again. Its
+        revision is the revision that the store must be at."""
         self._parsed = await off_loop(lambda: _parsed(edits, candidate.documents), len(edits))
         self._candidate = candidate
         revision = 0
@@ -296,8 +296,8 @@ class StoreSession:
             await self._adopt(await store.read())
 
     async def _config_after(self, write: Write) -> Config:
-        """The documents after a write. Uses a thread if many changed or some must be parsed, which would delay running
-        health checks."""
+        """The documents after a write. Uses a thread if many documents changed or some must be parsed, so that health
+        checks are not delayed."""
         compute = partial(config_after, self.config, write, self._parsed, self._candidate)
         is_small = len(write.changes) <= MAX_OBJECTS_IN_LOOP
         if is_small and all((change.kind, change.key) in self._parsed for change in write.changes):
@@ -311,13 +311,13 @@ class StoreSession:
             kinds = {kind for kind, _ in self._unwritten}
             if kinds:
                 contents = await store.read(*kinds)
-                if contents.revision >= self.config.revision:  # else the disk is full and lacks the newest
+                if contents.revision >= self.config.revision:  # on a full disk, the store may lack the newest writes
                     self._drop_outdated(contents)
             if changes := dict(self._unwritten):
                 edits = [change.edit(key) for key, change in changes.items()]
                 try:
                     await self.write_unchecked(edits, "made while the store could not be written")
-                except Conflict:  # compare again, when the write of another node may have arrived
+                except Conflict:  # the write of another node may arrive during the delay
                     await asyncio.sleep(CONFLICT_DELAY)
                 else:
                     self._drop_written(changes, await store.read(*kinds))
@@ -325,7 +325,7 @@ class StoreSession:
                 await self._has_new_changes.wait()
 
     def _drop_written(self, written: Mapping[Key, _UnwrittenChange], contents: Contents) -> None:
-        """Drops changes that are stored now. A change that was made during the write replaces what was written."""
+        """Drops the changes that are stored now. A change made during the write stays, and is written next."""
         revisions = {(document.kind, document.key): document.revision for document in contents.documents}
         for key in written.keys() & self._unwritten.keys():
             change = self._unwritten[key]
@@ -369,7 +369,8 @@ class StoreSession:
             await asyncio.sleep(CHECK_INTERVAL)
 
     async def _run_without_store(self) -> None:
-        """Uses the documents in memory, or saved ones if they are newer: the process that has the store may write some.
+        """Uses the documents in memory, or the saved documents if they are newer, as they are when the process that has
+        the store has written to it.
 
         Raises the failure of the store if there are no documents and the node cannot answer without them.
         """
@@ -412,7 +413,7 @@ def _parsed(edits: Iterable[Edit], documents: Mapping[Key, Document]) -> Parsed:
 
 
 def config_reusing(contents: Contents, known: Config) -> Config:
-    """The documents of a store. Unchanged ones are the same objects as in `known`, so they are not published again."""
+    """The documents of a store. Unchanged documents reuse the objects in `known`, so they are not published again."""
     config = config_of(contents)
     if (config.revision, config.documents, config.revisions) == (known.revision, known.documents, known.revisions):
         return known

@@ -10,7 +10,7 @@ from trunkline.node.problems import Problems
 from trunkline.reasons.reason import Reason
 
 LOCK_TIMEOUT = 50.0
-"""Seconds that a change waits for earlier ones. Clients give up after 60, and would not learn the cause then."""
+"""Seconds that a change waits for earlier changes. Clients give up after 60 s, and must learn the cause before that."""
 
 PROBLEM = "writes_blocked"
 

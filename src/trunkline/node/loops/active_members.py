@@ -34,7 +34,7 @@ class ActiveMembers(Loop):
         self._recompiled.update(keys)
 
     async def step(self, now: Now) -> Outcome:
-        """Finds what the published answers have changed."""
+        """Finds the active members and last available addresses that the published answers have changed."""
         published = self._publisher.published
         config = published.compiled.config
         if not config.documents:

@@ -1,4 +1,4 @@
-"""Reports as problems where failover has stopped working; see `health.blind_spots`."""
+"""Reports a problem wherever failover has stopped working; see `health.blind_spots`."""
 
 from __future__ import annotations
 
@@ -18,13 +18,14 @@ from trunkline.reasons.reason import Reason
 from trunkline.runtime.threads import off_loop
 
 UNABLE_DELAY = 0.9
-"""Seconds for which a location must say that it cannot check: in two steps."""
+"""Seconds for which a location must report that it cannot check. This is just enough for two steps in a row."""
 
 SILENT_DELAY = 5.0
-"""Seconds for which reports must have expired, or a location must reach nothing. Checks are not simultaneous."""
+"""Seconds for which a location's reports must stay expired, or it must reach no server. The delay is needed because
+checks are not simultaneous."""
 
 FIRST_REPORT_TIMEOUT = 60.0
-"""Seconds that a location has for its first report on a task, and that the checks of this node may be late."""
+"""Seconds that a location has for its first report on a task. The checks of this node may also be late by this much."""
 
 MAX_NAMED_ADDRESSES = 5
 """Addresses that a problem names."""
@@ -52,8 +53,11 @@ class _Durations:
 
 
 class BlindSpotWatch(Loop):
-    """`location` is the name of this node. `has_local_fault` says whether another problem explains why it cannot
-    check."""
+    """Watches for servers whose failure would go unnoticed.
+
+    `location` is the name of this node. `has_local_fault` says whether another problem explains why this node cannot
+    check.
+    """
 
     name = "blind_spots"
     interval = 1.0
@@ -104,8 +108,8 @@ class BlindSpotWatch(Loop):
         return [spot for spot in spots.unchecked if spot.place != self._location or not self._awaits_result(spot)]
 
     def _awaits_result(self, spot: Unchecked) -> bool:
-        """Whether the first check is still to come, or failing checks do not yet disprove the state from before a
-        restart. The reports of such checks have expired from the start."""
+        """Whether the task still waits for a result: before its first check, or after a restart while too few checks
+        have failed to overturn the saved state. In the second case its report has expired from the start."""
         is_unconfirmed = spot.report is not None and spot.report.expires < spot.report.checked
         return is_unconfirmed or spot.task in self._health.pending
 
@@ -119,7 +123,7 @@ class BlindSpotWatch(Loop):
         return FIRST_REPORT_TIMEOUT if spot.place == self._location else SILENT_DELAY
 
     def _cannot_check(self, spots: Sequence[Unchecked], now: Now) -> Finding | None:
-        """The problem of tasks that their locations cannot run. It outlasts them, until new checks have decided."""
+        """The problem of tasks that their locations cannot run. It stays for CLEAR_DELAY, while new checks decide."""
         if spots:
             first = min(spots, key=lambda spot: (spot.task.address, spot.task.monitor, spot.place))
             cause = first.report.reason if first.report and _reports_unable(first, now.wall) else Reason("checks_late")
@@ -144,7 +148,7 @@ class BlindSpotWatch(Loop):
         """The problem of locations that reach no server."""
         cut_off = set()
         for location, tasks in spots.cut_off.items():
-            delay = SILENT_DELAY + _one_round(tasks, config)
+            delay = SILENT_DELAY + _lag_of_other_locations(tasks, config)
             if self._durations.has_lasted((LOCATIONS_CUT_OFF, location), delay):
                 cut_off.add(location)
         if not cut_off:
@@ -152,8 +156,8 @@ class BlindSpotWatch(Loop):
         return Finding(LOCATIONS_CUT_OFF, Reason(LOCATIONS_CUT_OFF, places=tuple(sorted(cut_off))), cut_off)
 
 
-def _one_round(tasks: Collection[Task], config: Config) -> float:
-    """Seconds by which other locations may notice later that the servers of these tasks have failed or recovered."""
+def _lag_of_other_locations(tasks: Collection[Task], config: Config) -> float:
+    """The seconds by which other locations may lag in noticing that these tasks' servers have failed or recovered."""
     names = {task.monitor for task in tasks}
     monitors = [config.monitors[name] for name in names if name in config.monitors]
     return max((detection_time(monitor.interval, monitor.timeout, 1) for monitor in monitors), default=0.0)

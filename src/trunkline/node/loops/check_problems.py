@@ -17,7 +17,7 @@ REPORT_DELAY = 2.0
 """Seconds for which a cause must exist before it is reported as a problem."""
 
 CLEAR_DELAY = 10.0
-"""Seconds for which a cause must be absent before the problem ends, so that an intermittent one is a single problem."""
+"""Seconds for which a cause must be absent before its problem ends, so that an intermittent cause is one problem."""
 
 CAUSES = {
     LocalCause.NETWORK: Reason("network_down"),
@@ -28,7 +28,7 @@ CAUSES = {
 """The causes that prevent all checks."""
 
 _RESOURCE_SHORTAGES = {LocalCause.PORTS, LocalCause.DESCRIPTORS, LocalCause.MEMORY}
-"""Shortages of resources that are also needed to resolve names. During one, the state of the resolver is unknown."""
+"""Shortages that also prevent name resolution. While one lasts, the state of the resolver is unknown."""
 
 
 class CheckProblems(Loop):
@@ -86,8 +86,8 @@ def affected(
 ) -> dict[LocalCause, int]:
     """How many addresses each cause affects.
 
-    `unable` has the cause for each task whose last check could not be made, `endpoints` what all tasks check, and
-    `unanswered` the names for which the resolver gave no answer.
+    `unable` has the cause for each task whose last check could not be made. `endpoints` has the endpoint of every task.
+    `unanswered` has the names for which the resolver gave no answer.
     """
     addresses: defaultdict[str, set[str]] = defaultdict(set)
     for task, cause in unable.items():

@@ -22,7 +22,9 @@ LinesByLocation = Mapping[str, tuple[str, ...]]
 
 
 class LocationLines(Loop):
-    """Nodes may see an agent at different addresses, so each replaces stored lines only when its own result changes.
+    """Stores the lines of each location.
+
+    Nodes may see an agent at different addresses, so a node replaces stored lines only when its own result changes.
 
     `location` is the name of this node, and `listening` returns the addresses and ports at which it answers queries.
     """
@@ -103,7 +105,7 @@ class LocationLines(Loop):
 
 
 def shared_lines(addresses: Iterable[str], table: LineTable) -> tuple[str, ...]:
-    """The lines that all these addresses are on, without `default`. Addresses on no other line do not count."""
+    """The lines that all these addresses share, without `default`. Addresses that are only on `default` are ignored."""
     chains = [table.find(address).lines for address in addresses]
     chains = [chain for chain in chains if chain != (DEFAULT,)]
     if not chains:

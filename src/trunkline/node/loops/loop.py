@@ -52,7 +52,7 @@ class DerivedChange:
     """Documents that a loop wants to write and to delete."""
 
     base: Config
-    """The documents that the change was derived from. It is not written if others have changed the same ones since."""
+    """The documents that the change was derived from. It is dropped if others have since written what it changes."""
     reason: str
     """Shown in the history."""
     put: Sequence[Document] = ()
@@ -60,7 +60,7 @@ class DerivedChange:
     is_urgent: bool = False
     """Answers depend on the change, so it takes effect on this node even if the store cannot be written."""
     waits_for_rollout: bool = False
-    """Documents are left out while a staged rollout has not given this node what they are derived from."""
+    """During a staged rollout, documents are left out until this node has the documents that they derive from."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,7 +71,7 @@ class Outcome:
     on_written: Callable[[], None] | None = None
     """Called when `change` is in effect, even if it is empty. A loop notes here which work is done."""
     findings: Sequence[Finding] = ()
-    """All current problems that the loop knows. Those of its last step end unless they are repeated."""
+    """All current problems that the loop knows. A problem of the previous step ends unless it is listed again."""
     due_in: float | None = None
     """Seconds until something is due, such as the end of an override. The next step may come earlier."""
 
@@ -94,7 +94,7 @@ class Loop(ABC):
 
     def __init__(self) -> None:
         self.due = asyncio.Event()
-        """Set this for a step at once."""
+        """Set this event to have the loop take a step at once."""
 
     @abstractmethod
     async def step(self, now: Now) -> Outcome:

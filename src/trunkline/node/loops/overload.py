@@ -1,4 +1,4 @@
-"""Reports overload: of an address above its `capacity`, as the survivor of a failover may be, and of this node."""
+"""Reports overload: of this node, and of addresses that exceed their `capacity`, for example after a failover."""
 
 from __future__ import annotations
 
@@ -17,20 +17,21 @@ from trunkline.results.traffic import Load
 from trunkline.snapshot.traffic import divide
 
 MIN_COUNTED_SECONDS = 10.0
-"""Seconds for which queries must have been counted: a few at the start say little."""
+"""Seconds for which queries must have been counted: the first few queries after a start say little."""
 
 RECOVERY_SHARE = 0.9
-"""The share of its capacity below which an overload ends, so that a load near the capacity is a single problem."""
+"""An overload ends below this share of the capacity, so that a load near the capacity is a single problem."""
 
 MAX_NAMED_ADDRESSES = 5
 """Addresses that the problem names."""
 
 LOSS_CLEAR_DELAY = 30.0
-"""Seconds without a lost query after which that problem ends, so that the waves of a flood are a single problem."""
+"""Seconds without a lost query until the problem of lost queries ends, so that the waves of a flood are one problem."""
 
 
 class OverloadWatch(Loop):
-    """The loads are the queries of the last minute at this node, divided as the current answers would divide them."""
+    """Reports addresses above their capacity. A load is the queries of the last minute at this node, divided among the
+    addresses as the current answers would divide them."""
 
     name = "overload"
     interval = 2.0

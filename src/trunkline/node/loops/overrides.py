@@ -23,9 +23,10 @@ class _Arrival(NamedTuple):
 class OverrideEnds(Loop):
     """Deletes each override when it expires.
 
-    The times in an override come from another node's clock, which may be wrong, and so may this node's clock. Their
-    difference is the duration, which the node measures from when it gets the override. It identifies an override by its
-    start, which stays the same when the address is renamed, or when an end is added later.
+    The times in an override come from another node's clock, which may be wrong, and so may this node's clock. So the
+    node uses only their difference, the duration, and measures it from the moment it gets the override.
+
+    An override is identified by its start, which stays the same when the address is renamed or an end is added.
     """
 
     name = "override_ends"
@@ -68,7 +69,8 @@ class OverrideEnds(Loop):
                 return by_duration
         if now.earliest is None:
             return by_duration
-        return min(by_duration, expires - now.earliest)  # only the clocks show how long it existed before it arrived
+        # The override is older than its arrival, and only the clocks show by how much.
+        return min(by_duration, expires - now.earliest)
 
 
 class MaintenanceStarts(Loop):

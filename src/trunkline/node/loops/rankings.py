@@ -21,7 +21,7 @@ from trunkline.steering.ranking import Gain, Ranker, ranked_lists
 
 
 class _RankedLists(NamedTuple):
-    """The owners of the lists with the policy `fastest`, among these pools and access domains."""
+    """The owners of the lists with the policy `fastest`, and the pools and access domains that were searched."""
 
     pools: object = None
     access_domains: object = None
@@ -58,10 +58,9 @@ class Rankings(Loop):
 
     def ranker(self, now: float, assumed: ReportsByTask | None = None) -> Ranker:
         """A ranker with the current response times and health. `now` is a monotonic time. The `assumed` reports replace
-        the real ones in deciding what a line reaches.
+        the real reports in deciding which servers a line reaches.
 
-        While the brake holds changes, the order must not change either: the servers that it holds have no response
-        time.
+        While the brake holds changes, the order must not change either, because the held servers have no response time.
         """
         published = self._publisher.published
         config = published.compiled.config
@@ -72,7 +71,8 @@ class Rankings(Loop):
         status_of = cache(partial(self._status_by_line, config, lines, assumed or {}))
 
         def reaches(address: str, line: str) -> bool:
-            """The availability already covers health by line, and failures for all lines."""
+            """Whether the line reaches the address. True in the cases that the availability already covers: health by
+            line, and failures on all lines."""
             if config.settings.by_line or not status_of(address).is_split:
                 return True
             return status_of(address).on(chain(line)).available

@@ -1,5 +1,5 @@
-"""Deletes history and log entries that are older than the settings allow, and the oldest ones of logs that are too
-large."""
+"""Deletes history and log entries that are older than the settings allow. If the logs are too large, also deletes their
+oldest entries."""
 
 from __future__ import annotations
 

@@ -73,7 +73,7 @@ class LoopRunner:
                 loop.due.set()
 
     async def run(self, *, with_store: bool = False) -> None:
-        """Runs the loops that need no store until cancelled or, with `with_store`, the loops that need it.
+        """Runs loops until cancelled: with `with_store` the loops that need the store, otherwise all other loops.
 
         With `with_store`, raises StoreUnreadable if the store can no longer be read.
         """
@@ -116,7 +116,7 @@ class LoopRunner:
                 await is_set_within(loop.due, delay)
 
     async def _timed_step(self, loop: Loop) -> float | None:
-        """Takes a step within the loop's timeout. Returns the delay until the next step, longer after a costly one."""
+        """Takes a step within the loop's timeout. Returns the delay until the next step; a costly step lengthens it."""
         now = Now(self._clock(), time.monotonic(), self.cluster.earliest_clock())
         cpu_before = time.process_time()
         async with deadline(loop.timeout, lambda: StepTimeout(Reason("loop_timeout", seconds=round(loop.timeout)))):

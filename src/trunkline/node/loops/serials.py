@@ -1,4 +1,4 @@
-"""Corrects the serials of zones where writes did not keep them from decreasing.
+"""Corrects the serials of zones after writes that would let them decrease.
 
 Such writes were made by a node of an older release, or are lost: another node was promoted without them, or the store
 was restored from a backup.

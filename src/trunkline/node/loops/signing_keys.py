@@ -16,7 +16,7 @@ from trunkline.runtime.logs import log
 from trunkline.runtime.threads import off_loop
 
 MIN_DELAY = 1.0
-"""Minimum seconds until a step that only the schedule causes."""
+"""Minimum seconds until the next scheduled step."""
 
 
 class _Settled(NamedTuple):
