@@ -151,7 +151,9 @@ async def test_a_server_that_is_ahead_is_reported_while_the_higher_serial_cannot
         for _ in range(2):
             with pytest.raises(StoreNotWritable):
                 await watch.problem()
-        assert any("ignores the nodes' lower serial" in problem.message for problem in watch.harness.node.problems.present)
+        assert any(
+            "ignores the nodes' lower serial" in problem.message for problem in watch.harness.node.problems.present
+        )
         watch.harness.store.full = False
         await watch.problem(after=0)
         assert watch.serial == 2026122202

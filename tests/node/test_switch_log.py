@@ -34,7 +34,7 @@ def update(config: Config, current: Availability) -> EngineUpdate:
 def test_mass_change_is_summarized_in_numbers(capsys: pytest.CaptureFixture[str]) -> None:
     lines = logged(capsys, UP, DOWN)
     assert len(lines) == MAX_LINES + 1
-    assert "and of 20 more addresses 20 are not available, the others are again" in lines[-1]
+    assert "20 more addresses changed their status: 20 of them are not available" in lines[-1]
 
 
 def test_unchanged_status_is_not_logged(capsys: pytest.CaptureFixture[str]) -> None:

@@ -49,8 +49,8 @@ def _body() -> dict[str, Any]:
 async def patch_many(
     request: Writing, matching: Matching, status: WithStatus, mentions: Mentions = (), expected: Expected = None
 ) -> Response:
-    """Sets their TTL, enables or disables them, or replaces one of their pools, which it can also delete. It changes
-    those that match the filters and are among the `keys`."""
+    """Sets the TTL of access domains, enables or disables them, or replaces one of their pools and optionally deletes
+    that pool. It changes the access domains that match the filters and are among the `keys`."""
     with operation():
         change = await _read_change(request.http, request.node, matching, status, tuple(mentions))
         result = await request.submit(change, Precondition(store_revision=expected))

@@ -99,7 +99,7 @@ async def delete(
         str | None, Query(alias="type", max_length=20, description="only those of this type; default: all")
     ] = None,
 ) -> ApplyResult:
-    """Applies and rollbacks leave them unchanged, and tools delete only what they know."""
+    """For records that a tool has left behind: neither an apply nor a rollback changes dynamic records."""
     return await request.submit(delete_dynamic_records(name, record_type))
 
 

@@ -158,7 +158,7 @@ def _log_statuses(changed: Statuses, before: Mapping[SubjectKey, StatusRecord], 
             write(f"{kind} {name}{endpoint} {_describe(previous, now)}")
         if rest := flipped[MAX_LINES:]:
             unavailable = [name for name, _, now in rest if not now.available]
-            log.warning(f"and of {len(rest)} more {plural} {len(unavailable)} are not available, the others are again")
+            log.warning(f"{len(rest)} more {plural} changed their status: {len(unavailable)} of them are not available")
 
 
 def _describe(previous: StatusRecord | None, now: StatusRecord) -> str:
@@ -201,4 +201,4 @@ def log_answers(changes: Sequence[AnswerChange], others: int) -> None:
         log.info(f"{change.access_domain}: {line} {now}, until now {before}: {change.because}")
     more = len(changes[MAX_LINES:]) + others
     if more:
-        log.info(f"and {more} more lines of access domains are answered otherwise")
+        log.info(f"and {more} more answers changed")

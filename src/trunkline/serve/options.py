@@ -78,7 +78,7 @@ Allowed = Annotated[
     list[str] | None,
     typer.Option(
         metavar="NETWORK",
-        help="They may, although it is part of a larger network that is denied; repeatable.",
+        help="Allow connections to this network, although it is part of a denied one; repeatable.",
     ),
 ]
 
