@@ -46,8 +46,8 @@ class Health(StrEnum):
 class Status:
     """Whether one address, pool or access domain is available, and why.
 
-    If it is up for some lines and down for others, `lines` has the status for each, with `default` last. `available` is
-    then that for `default`.
+    If it is up for some lines and down for others, `lines` has the status for each line, with `default` last.
+    `available` then applies to the line `default`.
     """
 
     health: Health
@@ -77,7 +77,7 @@ class Status:
         return tuple(line for line, status in self.lines if status.health is Health.EXCEPTIONAL)
 
     def steers_as(self, other: Status) -> bool:
-        """Whether both are available for the same clients."""
+        """Whether this status and `other` mean availability for the same clients."""
         if not (self.is_split or other.is_split):
             return self.available == other.available
         return self._availability_by_line() == other._availability_by_line()
@@ -166,7 +166,7 @@ class Availability:
 
 
 class _StatusView(Mapping[str, Status]):
-    """The statuses for some clients. `select` finds each one when it is read."""
+    """The statuses as some clients see them. `select` is applied to a status when it is read."""
 
     def __init__(self, statuses: Mapping[str, Status], select: Callable[[Status], Status]) -> None:
         self._statuses = statuses
@@ -192,7 +192,7 @@ def tasks_of(address: Address, config: Config) -> tuple[Task, ...]:
 
 
 def address_status(address: Address, config: Config, verdicts: Verdicts) -> Status:
-    """The status of an address, with that for each line if they differ."""
+    """The status of an address. If lines differ, it includes the status for each line."""
     if not address.monitors:
         if address.enabled and address.mode == "auto" and address.name not in config.overrides:
             return UNMONITORED_ADDRESS
@@ -218,7 +218,7 @@ def address_status(address: Address, config: Config, verdicts: Verdicts) -> Stat
 
 
 def _split(parts: Sequence[ByLine[object]], status_on: Callable[[Sequence[str]], Status]) -> Status:
-    """The status for `default`, with that for other lines if they differ from it; see `for_all_clients`.
+    """The status for `default`, which includes the statuses of other lines if they differ; see `for_all_clients`.
 
     The reason leaves out regions if a carrier explains the failure: the carrier's location is in these regions too.
     """
@@ -235,34 +235,34 @@ def _split(parts: Sequence[ByLine[object]], status_on: Callable[[Sequence[str]],
     causes = (Reason("down_for", lines=tuple(codes), cause=cause) for cause, codes in down_by_cause.items())
     reason = several([Reason("up_for", lines=up), *causes])
     health = Health.OK_ALERT if default.available else Health.EXCEPTIONAL
-    by_line = tuple((line, _for_line(line, status)) for line, status in lines)
+    by_line = tuple((line, _with_line_in_reason(line, status)) for line, status in lines)
     return Status(health, default.available, reason, by_line)
 
 
-def _for_line(line: str, status: Status) -> Status:
+def _with_line_in_reason(line: str, status: Status) -> Status:
     return status if status.available else replace(status, reason=Reason("for_line", line=line, cause=status.reason))
 
 
 def _address_status(
     address: Address, config: Config, health: Health, reason: Reason, *, is_failing: bool = False
 ) -> Status:
-    """Whether it is enabled comes first, then an override, then its mode and health."""
+    """The status of an address. Being disabled takes precedence, then an override, then manual mode, then health."""
     if not address.enabled:
         return Status(health, False, DISABLED)
-    failing = reason if is_failing or health is Health.EXCEPTIONAL else None
+    failure = reason if is_failing or health is Health.EXCEPTIONAL else None
     if override := config.overrides.get(address.name):
-        return Status(health, override.state == "up", _forced(override, failing))
+        return Status(health, override.state == "up", _override_reason(override, failure))
     if address.mode == "manual":
-        by_hand = Reason("manual", status=address.manual_status, cause=failing)
-        return Status(health, address.manual_status == "available", by_hand)
+        manual_reason = Reason("manual", status=address.manual_status, cause=failure)
+        return Status(health, address.manual_status == "available", manual_reason)
     return Status(health, health is not Health.EXCEPTIONAL, reason)
 
 
-def _forced(override: Override, failing: Reason | None) -> Reason:
+def _override_reason(override: Override, failure: Reason | None) -> Reason:
     author = override.by or None
     if override.state != "drain":
-        return Reason("forced", state=override.state, by=author, why=override.reason, cause=failing)
-    return Reason("draining", at=override.since or None, by=author, why=override.reason, cause=failing)
+        return Reason("forced", state=override.state, by=author, why=override.reason, cause=failure)
+    return Reason("draining", at=override.since or None, by=author, why=override.reason, cause=failure)
 
 
 def _health(address: Address, verdicts: Sequence[tuple[Task, Verdict]]) -> tuple[Health, Reason]:
@@ -295,7 +295,7 @@ def _monitor_result(task: Task, verdict: Verdict) -> Reason:
 
 
 def pool_status(pool: Pool, config: Config, addresses: Mapping[str, Status]) -> Status:
-    """The status of a pool, with that for each line if they differ."""
+    """The status of a pool. If lines differ, it includes the status for each line."""
     if _is_healthy(pool, config, addresses):
         return HEALTHY_POOL
     statuses = {ref.address: addresses[ref.address] for ref in pool.addresses}
@@ -387,8 +387,8 @@ def domain_status(domain: SteeringSettings, config: Config, pools: Mapping[str, 
 
 
 class DomainStatuses(Mapping[str, Status]):
-    """The status of each access domain, by key. It is determined when it is read, once for all access domains that have
-    the same settings. `exceptions` replace the statuses of some."""
+    """The status of each access domain, by key. A status is determined when it is read, once for all access domains
+    that have the same settings. `exceptions` has statuses that replace the determined ones, by key."""
 
     def __init__(
         self, config: Config, pools: Mapping[str, Status], exceptions: Mapping[str, Status] | None = None
@@ -407,7 +407,7 @@ class DomainStatuses(Mapping[str, Status]):
         return len(self._domains)
 
     def counted(self) -> Iterator[tuple[Status, int]]:
-        """The statuses with the numbers of access domains that have them; the same status can occur several times."""
+        """Each status with the number of access domains that have it. A status can occur several times."""
         yield from ((status, 1) for status in self._exceptions.values())
         others = (domain.settings for key, domain in self._domains.items() if key not in self._exceptions)
         for settings, count in Counter(others).items():

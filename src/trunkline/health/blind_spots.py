@@ -16,14 +16,15 @@ from trunkline.lines.catalogue import DEFAULT, Category, ancestors
 from trunkline.results.checks import TaskState
 
 MIN_UNREACHED = 2
-"""Addresses that a location must miss to seem cut off. With only one, the path to it is as likely the cause."""
+"""A location must fail to reach this many addresses to seem cut off. With only one address, the path to that address is
+as likely the cause."""
 
 
 @dataclass(frozen=True, slots=True)
 class Unchecked:
-    """A task that a location should run and does not, while no other one does for the clients on `line`.
+    """A task that the location `place` should run but does not, and that no other location runs for `line`.
 
-    `report` is the last one of the location, if it has sent any.
+    `report` is the location's last report, if it has sent any.
     """
 
     task: Task
@@ -38,7 +39,7 @@ class BlindSpots:
 
     unchecked  the tasks of addresses in use that no location runs, for all clients or for a line
     silent     the locations whose reports have all expired
-    cut_off    the locations that reach no address, although others reach some of them; with these tasks
+    cut_off    the locations that reach no address, each with its failing tasks that succeed at other locations
     """
 
     unchecked: list[Unchecked] = field(default_factory=list)
@@ -78,7 +79,7 @@ def find_blind_spots(
 def _note_results(
     task: Task, results: Mapping[str, TaskState], reaching: set[str], unreached: dict[str, set[Task]]
 ) -> None:
-    """Notes which locations reach a task that succeeds somewhere, and which do not."""
+    """For a task that succeeds somewhere: adds each location to `reaching`, or the task to its `unreached` tasks."""
     for location, state in results.items():
         if state is TaskState.OK:
             reaching.add(location)

@@ -34,7 +34,7 @@ def locations_by_line(names: Iterable[str], config: Config) -> ByLine[frozenset[
 
 
 def category_of(line: str) -> Category:
-    """Whether the line is a carrier, a region or something else. Of a combination, the first line counts."""
+    """Whether the line is a carrier, a region or something else. A combination has the category of its first line."""
     published = find_line(lines_in(line)[0])
     return published.category if published else Category.CUSTOM
 
@@ -47,8 +47,10 @@ def main_lines(lines: Sequence[str]) -> tuple[str, ...]:
 
 
 def for_client(values: ByLine[T], lines: Sequence[str], otherwise: T) -> T:
-    """The value of the first of a client's lines that has one, or of its combination with a later one. Every client is
-    on `default`."""
+    """The value for a client: the value of its first line that has one, or else `otherwise`.
+
+    A combination of that line with another line of the client takes precedence. Every client is on `default`.
+    """
     by_code = dict(values)
     code = next((line for line in (*lines, DEFAULT) if line in by_code), None)
     if code is None:
@@ -66,10 +68,12 @@ def for_all_clients(
     key: Callable[[T], object],
     within: tuple[str, ...] = (),
 ) -> ByLine[T]:
-    """A value that follows from several parts, for each line on which its `key` differs; `default` is the last one.
+    """Computes a value from several `parts` that differ by line. Returns it for each line on which the `key` of the
+    value differs, with `default` last.
 
-    `value_on` returns it for a client on some lines. A part without a value for the client's carrier may have one for
-    its region, so a line is followed by its combinations with those of later categories. `within` are the lines so far.
+    `value_on` computes the value for a client on the given lines. A part without a value for the client's carrier may
+    have one for its region. So each line is also combined with lines of later categories, by recursion: `within` has
+    the lines that are already in the combination.
     """
     default_value = value_on(chain(*within))
     only_default = ((DEFAULT, default_value),)
@@ -93,7 +97,7 @@ def _lines_named_in(parts: Sequence[ByLine[object]]) -> set[str]:
 
 
 def _without_default(lines: tuple[str, ...]) -> tuple[str, ...]:
-    """A chain of lines without its last one."""
+    """A chain of lines without `default`, which is always last."""
     return lines[:-1]
 
 
@@ -104,10 +108,11 @@ def _is_decided(part: ByLine[object], lines: Collection[str]) -> bool:
 
 
 def without_repeats(values: Mapping[str, T], key: Callable[[T], object]) -> ByLine[T]:
-    """Leaves out the lines whose value has the same `key` as that of the next wider line. The others are in order of
-    precedence, `default` last.
+    """Leaves out each line whose value has the same `key` as the value of the next wider line. The remaining lines are
+    in order of precedence, `default` last.
 
-    Directly below `default` only regions are left out: without a carrier, the region of a client would count instead.
+    A line that repeats `default` is left out only if it is a region. If a carrier were left out, its clients would get
+    the value of their region instead.
     """
 
     def is_repeat(line: str) -> bool:

@@ -41,8 +41,9 @@ class _Rank(IntEnum):
 class StatusRecord:
     """The status of an address or a pool since `at`, in seconds since the epoch. Comparisons ignore `at`.
 
-    `held`: the brake holds this address, so answers use an earlier status. `planned`: see `in_maintenance`.
-    `lines`: see `Status`; comparisons ignore them too.
+    held     the brake holds this address, so answers use an earlier status
+    planned  see `in_maintenance`
+    lines    see `Status`; comparisons ignore this field too
     """
 
     health: Health
@@ -72,9 +73,10 @@ class StatusRecord:
 
 @dataclass(frozen=True, slots=True)
 class StatusChange:
-    """A change that can cause an alert, with the new status. `is_stable`: it is the last one of a flapping subject.
+    """A change that can cause an alert, with the new status.
 
-    `recovery` is the change that has already ended a repeated, short failure.
+    is_stable  this is the last change of a subject that was flapping
+    recovery   the change that has already ended a repeated, short failure
     """
 
     event: Event
@@ -86,7 +88,7 @@ class StatusChange:
 
     @property
     def is_planned(self) -> bool:
-        """Whether it belongs to maintenance, as does a recovery at its end."""
+        """Whether the change is part of maintenance. That includes a recovery at the end of maintenance."""
         if self.status.planned:
             return True
         return self.event not in BAD and self.before is not None and self.before.planned
@@ -94,10 +96,12 @@ class StatusChange:
 
 @dataclass(frozen=True, slots=True)
 class Impact:
-    """`without_server` counts the access domains that have no available pool after a failure, or had none before a
-    recovery. `effect` says what clients get instead, and `overloads` which of these servers are above their capacity.
+    """What a status change means for clients.
 
-    `unconfirmed_lines` are those for which a failure has ended without a successful check.
+    without_server     how many access domains have no available pool after a failure, or had none before a recovery
+    effect             what clients get instead
+    overloads          which of the servers that clients get instead are above their capacity
+    unconfirmed_lines  the lines for which a failure has ended without a successful check
     """
 
     without_server: int = 0
@@ -108,8 +112,11 @@ class Impact:
 
 @dataclass(frozen=True, slots=True)
 class Users:
-    """The access domains that use an address or a pool: how many have each of these settings, and the first keys of
-    those that are enabled."""
+    """The access domains that use an address or a pool.
+
+    settings  their distinct settings, each with the number of access domains
+    first     the first keys of the enabled access domains
+    """
 
     settings: Mapping[SharedSettings, int]
     first: Sequence[str]
@@ -134,8 +141,9 @@ class AlertReasons:
 def alert_event(kind: Subject, before: StatusRecord | None, after: StatusRecord | None) -> Event | None:
     """The event of a status change that can cause an alert, or None. A status is None if it is unknown or deleted.
 
-    For an address its health is compared, even if an operator has set its status by hand; for a pool its availability.
-    There is no event if it is or was disabled. What is still wrong when maintenance ends counts as a new failure.
+    Addresses are compared by health, even if an operator has set their status by hand. Pools are compared by
+    availability. There is no event if the subject is or was disabled. What is still wrong when maintenance ends counts
+    as a new failure.
     """
     if before is None or after is None or not (before.enabled and after.enabled):
         return None
@@ -148,8 +156,8 @@ def alert_event(kind: Subject, before: StatusRecord | None, after: StatusRecord 
     if old_rank == new_rank == _Rank.DOWN_ON_SOME_LINES:
         is_worse = _is_newly_down(before, after)
         is_better = _is_newly_down(after, before)
-        has_other_staleness = _is_stale(before) != _is_stale(after)
-        if _only_wider_lines_differ(before, after) and (not is_worse or has_other_staleness):
+        staleness_changed = _is_stale(before) != _is_stale(after)
+        if _only_wider_lines_differ(before, after) and (not is_worse or staleness_changed):
             return None
     if is_worse:
         return Event.ADDR_ALERT if kind == "address" else Event.ADDR_POOL_UNAVAILABLE
@@ -179,8 +187,11 @@ def _is_newly_down(before: StatusRecord, after: StatusRecord) -> bool:
 
 
 def _only_wider_lines_differ(before: StatusRecord, after: StatusRecord) -> bool:
-    """Whether alerts would name the same lines. A carrier's location also has a vote in its regions and on `default`,
-    so these can change just because it falls silent or returns. That is neither a recovery nor a new failure."""
+    """Whether alerts would name the same lines before and after.
+
+    A carrier's location also has a vote in its regions and on `default`. So the status of these wider lines can change
+    just because the location falls silent or returns. That is neither a recovery nor a new failure.
+    """
     return main_lines(before.down_lines) == main_lines(after.down_lines)
 
 
@@ -194,7 +205,7 @@ def is_degraded(kind: Subject, status: StatusRecord) -> bool:
 
 
 def in_maintenance(kind: Subject, key: str, config: Config, availability: Availability) -> bool:
-    """Whether an address is drained without alerts, or a pool would be available but for such addresses."""
+    """Whether an address is drained without alerts, or a pool is unavailable only because of such addresses."""
     if kind == "address":
         override = config.overrides.get(key)
         return override is not None and override.state == "drain" and not override.alert
@@ -223,8 +234,11 @@ def recipients(event: Event, users: Users, config: Config) -> tuple[str, ...]:
 
 
 def node_recipients(event: Event, config: Config) -> tuple[str, ...]:
-    """The names of the contact groups that are alerted of a node's own problems: those of settings, if they chose the
-    event, or chose nothing."""
+    """The names of the contact groups that are alerted of a node's own problems.
+
+    These are the groups in the settings, if `alert_events` has this event or all of DOMAIN_EVENTS, as it does by
+    default.
+    """
     chosen = set(config.settings.alert_events)
     wanted = event in chosen or chosen.issuperset(DOMAIN_EVENTS)
     return tuple(dict.fromkeys(config.settings.alert_groups)) if wanted else ()
@@ -277,6 +291,7 @@ def _title(change: StatusChange, impact: Impact) -> Reason:
 
 
 def _state(change: StatusChange) -> Iterator[Reason]:
+    """The sentences of an alert about the present status."""
     kind, _ = change.subject
     status = change.status
     if status.lines:
@@ -290,6 +305,7 @@ def _state(change: StatusChange) -> Iterator[Reason]:
 
 
 def _related(kind: Subject, key: str, config: Config, users: Users) -> Iterator[Reason]:
+    """The sentences of an alert about the endpoint, pools, addresses and access domains that are concerned."""
     if kind == "address" and key in config.addresses:
         yield Reason("endpoint_is", endpoint=config.addresses[key].endpoint)
         yield _listed("pools_holding", "in_no_pool", config.pools_of_address.get(key, ()))
@@ -300,7 +316,7 @@ def _related(kind: Subject, key: str, config: Config, users: Users) -> Iterator[
 
 
 def node_message(event: Event, node: str, problem: Reason) -> AlertReasons:
-    """A problem of the node itself, or that it is over."""
+    """The alert about a problem of the node itself, or about the end of that problem."""
     if event is Event.NODE_RECOVERED:
         return AlertReasons(Reason("node_recovered", node=node), Reason("over", cause=problem))
     return AlertReasons(Reason("node_problem", node=node), problem)

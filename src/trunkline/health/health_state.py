@@ -76,7 +76,7 @@ class HealthState:
     def expect(
         self, expected: Mapping[Task, ExpectedTask], now: float, in_place_of: Iterable[Task] | None = None
     ) -> tuple[set[Task], set[str]]:
-        """Sets the tasks that should be run. They replace the tasks `in_place_of`, or all if that is None.
+        """Sets the tasks that should be run. They replace the tasks in `in_place_of`, or all tasks if that is None.
 
         Returns the removed tasks, and the addresses whose verdict changed because a task has other locations or another
         failure rate.
@@ -113,11 +113,11 @@ class HealthState:
         self.pending = {task for task, rules in self._expected.items() if rules.runs_here}
 
     def add_reports(self, reports: Iterable[Report], now: float) -> set[str]:
-        """Adds reports at `now`, in seconds since the epoch. Returns the addresses whose status may have changed:
-        because of a new verdict, or because a location can no longer check them, or can again.
+        """Adds reports at `now`, in seconds since the epoch. Returns the addresses whose status may have changed,
+        because they have a new verdict, or because a location has become unable or able to check them.
 
-        Reports on tasks that the location does not run are ignored, and those on an earlier check than the one known:
-        nodes pass on reports of other locations, and a node that was suspended has only old ones.
+        A report is ignored if its location does not run the task, or if a later check is already known. Old reports
+        arrive because nodes pass on the reports of other locations, even after a node was suspended.
         """
         return {report.task.address for report in reports if self._add(report, now)}
 
@@ -140,8 +140,8 @@ class HealthState:
         return verdicts | {task: verdicts[earlier] for task, earlier in taken_over.items() if earlier in verdicts}
 
     def unconfirmed(self, expected: Mapping[Task, ExpectedTask]) -> frozenset[Task]:
-        """The tasks among `expected` that would be down only because present tasks are, which send another request or
-        have another endpoint; may be called from another thread."""
+        """The tasks in `expected` that would be down only by taking over the verdict of a present task with another
+        request or endpoint. May be called from another thread."""
         verdicts = dict(self.verdicts)
         present = dict(self._expected)
         origins = {task: task for task in expected if task in present} | _predecessors(present, expected)
@@ -153,15 +153,15 @@ class HealthState:
         return frozenset(unconfirmed)
 
     def reports_of_others(self, own_location: str, tasks: Iterable[Task] | None = None) -> tuple[Report, ...]:
-        """The latest reports of all locations but this one, on these tasks or on all; may be called from another
-        thread."""
+        """The latest reports of all locations except `own_location`, on the given tasks or on all tasks. May be called
+        from another thread."""
         reports: list[Report] = []
         for task in tuple(self.reports) if tasks is None else tasks:
             reports += tuple(self.reports.get(task, {}).values())
         return tuple(report for report in reports if report.place != own_location)
 
     def verdict_at(self, task: Task, now: float) -> Verdict:
-        """The verdict at a time. It can differ from that in `verdicts` because reports have expired since."""
+        """The verdict at `now`. It can differ from the entry in `verdicts` if reports have expired since."""
         reports = self.reports.get(task)
         expected = self._expected.get(task)
         if not (reports and expected):
@@ -216,7 +216,8 @@ class HealthState:
         if not report.unable:
             self.recent.note(report)
         elif former and former.state is not TaskState.NO_DATA:
-            # Its state is that of the last check. If that time is unknown, it must not advance with each report.
+            # The report repeats the state of the last check. If the time of that check is unknown, the estimate must
+            # not advance with each report.
             report = replace(report, checked=former.checked or min(former.expires, now))
         if former and _is_undecided(report) and former.state is not TaskState.NO_DATA:
             return False
@@ -226,7 +227,8 @@ class HealthState:
         return self._judge(task, now) or newly_unable or able_again
 
     def _note_contact(self, report: Report, now: float) -> None:
-        """An expired report comes from the disk or from another node, so only the time of its check is a contact."""
+        """Updates `last_contact`. An expired report comes from the disk or from another node, so the contact was at the
+        time of its check, not now."""
         contact = now if report.expires > now else report.checked
         if contact:
             known_contact = min(self.last_contact.get(report.place, contact), now)
@@ -243,7 +245,8 @@ class HealthState:
 def _predecessors(
     present: Mapping[Task, ExpectedTask], expected: Mapping[Task, ExpectedTask], removed: Iterable[Task] | None = None
 ) -> dict[Task, Task]:
-    """For new tasks, the present ones whose results they take over. By default, unexpected tasks are removed."""
+    """Maps new tasks to the present tasks whose results they take over. `removed` defaults to the present tasks that
+    are not expected."""
     if removed is None:
         removed = present.keys() - expected.keys()
     new_requests = {task: rules.request for task, rules in expected.items() if task not in present}
@@ -252,8 +255,8 @@ def _predecessors(
 
 
 def _outline(verdict: Verdict) -> tuple[object, ...]:
-    """What must be published if it changes: the state, the kind of a failure, whether a minority of the locations
-    sees one, and the same for each line."""
+    """The parts of a verdict whose change must be published: the state, the kind of a failure, whether a minority of
+    the locations sees a failure, and the outline of each line's verdict."""
     kind = _kind_of(verdict.reason) if verdict.state is TaskState.ALERT else verdict.reason.code == "failing_at"
     return verdict.state, kind, *((line, _outline(on_line)) for line, on_line in verdict.lines)
 

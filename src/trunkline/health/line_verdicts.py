@@ -1,7 +1,8 @@
 """The verdict of the locations on each line, also when they have stopped reporting.
 
-A fault between carriers often takes the path to the node with it, so silence is no recovery: a line that found a server
-down keeps that verdict for some time. A line that found it up does not, and the next line decides for its clients.
+A fault between carriers often cuts the path to the node too, so silence is no recovery. A silent line that found a
+server down keeps that verdict for some time. A silent line that found it up loses its verdict, and the next line
+decides for its clients.
 """
 
 from __future__ import annotations
@@ -24,7 +25,7 @@ class LineRules:
     lines          the locations on each line that run the monitor
     failure_rate   the percentage of a line's locations that must find the address down
     validity       seconds for which a report counts
-    stale_seconds  seconds after its last check for which the verdict of a silent line stands
+    stale_seconds  seconds for which a silent line keeps its verdict, counted from its last check
     """
 
     lines: ByLine[frozenset[str]]
@@ -33,9 +34,9 @@ class LineRules:
     stale_seconds: float
 
     def with_lines(self, overall: Verdict, reports: Sequence[Report], tied: Verdict, now: float) -> Verdict:
-        """Adds the verdicts of the lines to the `overall` verdict, unless they all have the same state as it.
+        """Adds the verdicts of the lines to the `overall` verdict, unless they all have the overall state.
 
-        `tied` has the state of a line on which exactly half of the locations find the task down.
+        If exactly half of a line's locations find the task down, the line gets the state that it has in `tied`.
         """
         results = [report for report in reports if report.state is not TaskState.NO_DATA]
         if len({report.state for report in results}) < 2:

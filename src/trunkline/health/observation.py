@@ -24,10 +24,11 @@ class Task:
 def predecessors(
     new: Mapping[Task, object], before: Iterable[tuple[Task, object]], gone: Iterable[Task]
 ) -> dict[Task, Task]:
-    """Maps new tasks to earlier tasks whose results they can take over.
+    """Maps new tasks to earlier tasks whose results they can take over. This keeps a server down when its address or
+    monitor is renamed, or when the monitor checks another port.
 
-    `new` and `before` have the request and endpoint of each task; `gone` are those of `before` that no longer exist. So
-    a server that is down stays down if its address or monitor is renamed, or if the monitor checks another port.
+    `new` and `before` have the request and endpoint of each task. `gone` are the tasks in `before` that no longer
+    exist.
     """
     if not new:
         return {}

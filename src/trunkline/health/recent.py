@@ -19,7 +19,7 @@ SAME_CHECK_TOLERANCE = 0.05
 """Seconds. Two reports on one task whose times differ by no more than this are about the same check, sent twice."""
 
 CHECKS_IN_MEDIAN = 9
-"""Number of the last checks whose times make the time of a task."""
+"""The time of a task is the median of this many recent checks."""
 
 _STATES = tuple(TaskState)
 
@@ -47,7 +47,7 @@ class Recent:
         self._checks: dict[Task, dict[str, _Checks]] = {}
 
     def note(self, report: Report) -> None:
-        """Adds the check of a report, unless it is already there or the report has none."""
+        """Adds the check of a report, unless that check is already known or the report has no check."""
         checks = self._checks.get(report.task, {}).get(report.place)
         if not report.checked or (checks and abs(report.checked - checks.at[-1]) <= SAME_CHECK_TOLERANCE):
             return
@@ -82,7 +82,7 @@ class Recent:
 
 
 class _Checks:
-    """The last checks, oldest first. They are in arrays to save memory, because there may be ten thousand of these."""
+    """The last checks of one task at one location, oldest first. Arrays save memory with ten thousand tasks."""
 
     __slots__ = ("at", "counts", "latencies", "states")
 

@@ -45,7 +45,7 @@ class Tally:
     """The state after the checks so far. Times are in seconds since the epoch.
 
     `since` is when `state` began. `successes` and `failures` count the last checks with the same result, so one of them
-    is 0. `good_since` is the time of the first of these successes, `checked` that of the last check.
+    is 0. `good_since` is the time of the first of these successes. `checked` is the time of the last check.
     """
 
     state: TaskState = TaskState.NO_DATA
@@ -95,7 +95,7 @@ def _recovery_delay(successes: int, good_for: float, rules: Rules) -> Reason | N
 class Verdict:
     """Whether a task is up or down, and why. `stale`: all reports have expired.
 
-    `lines` has the verdict of the locations on each line, unless all of these have the same state as this one.
+    `lines` has the verdict of the locations on each line. It is empty if all lines agree with `state`.
     """
 
     state: TaskState
@@ -125,11 +125,11 @@ def judge(
 ) -> Verdict:
     """The verdict on one task, which the `locations` run.
 
-    The task is down if at least one location, and at least `failure_rate` per cent of them, report that. `tied` is the
-    verdict if the rate is 50 and exactly half of them do.
+    The task is down if at least one location, and at least `failure_rate` per cent of the locations, find it down.
+    `tied` is the verdict if the rate is 50 and exactly half of the locations find it down.
 
-    Only locations that can check and whose report has not expired count. If there are none, the verdict is stale: it
-    follows from the last reports of these locations or, if they have none, of locations that ran the task before.
+    A report counts only if it has not expired and its location can check. If no report counts, the verdict is stale.
+    It then follows from the last reports of the `locations` or, failing that, of locations that ran the task before.
     """
     with_result = [report for report in reports if report.state is not TaskState.NO_DATA]
     from_locations = [report for report in with_result if report.place in locations]
@@ -152,8 +152,8 @@ def is_down(failed: int, counted: int, failure_rate: int, tied: TaskState) -> bo
 
 
 def counts(report: Report, now: float, locations: Container[str]) -> bool:
-    """Whether a report counts: it has a result, has not expired, and is from one of the `locations`, which can still
-    check."""
+    """Whether a report counts: it has a result, has not expired, and is from one of the `locations` that is still able
+    to check."""
     has_result = report.state is not TaskState.NO_DATA and not report.unable
     return has_result and report.place in locations and report.expires > now
 
