@@ -15,8 +15,8 @@ from trunkline.reasons.reason import Reason
 class Frozen:
     """Addresses that the brake holds: answers use their earlier status until an operator releases them.
 
-    `since` is in seconds since the epoch. `revision` is that of the configuration at that time; a release counts if
-    it has a later one. `statuses` are the statuses that answers use for these addresses.
+    `since` is in seconds since the epoch. `revision` is the revision of the configuration at that time; only a release
+    with a later revision counts. `statuses` are the statuses that answers use for these addresses.
     """
 
     since: float
@@ -40,7 +40,7 @@ class RecentChanges:
         return RecentChanges((*recent, (now, count)))
 
     def refusal(self, brake: Brake, changing: int, total: int, now: float) -> Reason | None:
-        """Why `changing` more of the `total` answers may not change now, or None if they may."""
+        """Why another `changing` answers, out of `total`, may not change now; None if they may."""
         if brake.per_cent is None or not changing:
             return None
         changed = sum(count for at, count in self.counts if at > now - brake.window)

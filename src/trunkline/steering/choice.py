@@ -29,11 +29,11 @@ Down = tuple[tuple[str, Reason], ...]
 """The addresses of an access domain that are not available for some clients, each with the reason."""
 
 ZONE_RECORDS = "zone_records"
-"""The rule for names without an access domain that answers (Q9)."""
+"""The rule for names without an access domain that answers (Q9 in docs/steering.md)."""
 
 
 class ChosenAddress(NamedTuple):
-    """A chosen address with its weight. Records that are configured for the case that all is down have no name."""
+    """A chosen address with its weight. `name` is empty for a record from `all_down_records`."""
 
     name: str
     endpoint: str
@@ -44,7 +44,7 @@ class ChosenPool(NamedTuple):
     """A chosen pool: the addresses to answer with, how a query selects among them, and the steps of the explanation.
 
     `served` is the line of these addresses, if a line decided. `rule` is the policy or the fallback rule that selected
-    them. Configured records are in a pool without a name.
+    them. The records from `all_down_records` are in a pool without a name.
     """
 
     name: str
@@ -66,13 +66,16 @@ class Choice:
     """The chosen pools, how a query selects among them, and the steps of the explanation.
 
     `line` is the client's line that decided among the pools or, if none did, among the addresses. `served` is the line
-    of the chosen pools: the same, or another one if its pools are not available.
+    of the chosen pools. It differs from `line` if the pools on `line` are not available.
 
-    `rule` is what decided: the policy, a fallback rule (F1, F2, F3, Q2, Q3; see docs/steering.md) among the pools or
-    among the addresses of the only pool, or the setting of the access domain for the case that nothing is available
-    (last_good, given_records, servfail).
+    `rule` is what decided, one of:
 
-    `down` is all that the choice depends on besides the documents and the client's lines; None if that is not recorded.
+    - the policy
+    - a fallback rule (F1, F2, F3, Q2, Q3; see docs/steering.md), among the pools or the addresses of the only pool
+    - the access domain's setting for the case that nothing is available (last_good, given_records, servfail)
+
+    `down` has the unavailable addresses; None if they are not recorded. Apart from them, the choice depends only on the
+    documents and the client's lines.
     """
 
     draw: Draw
@@ -104,7 +107,7 @@ class Choice:
 
     @property
     def is_alias(self) -> bool:
-        """Whether every query gets a CNAME. It then also answers types of which the name has no records."""
+        """Whether every query gets a CNAME. The CNAME then also answers queries for types that the name lacks."""
         return bool(self.endpoints) and all(endpoint_type(endpoint) == "domain" for endpoint in self.endpoints)
 
     @property

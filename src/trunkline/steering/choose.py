@@ -6,8 +6,8 @@ each pool among its addresses.
 A line is a set of client networks. A client is on several of them, from the most specific (a carrier in one province)
 to the default line (everybody). `CandidateList.best` finds the line that decides in a list of pools or addresses.
 
-The policy `sequence` answers with the first available member. With `sequence_mode: non_preemptive` the one that answers
-now, the active member, is stored, and stays active when an earlier one recovers.
+The policy `sequence` answers with the first available member, which is called the active member. With
+`sequence_mode: non_preemptive` it is stored, and stays active when an earlier member recovers.
 
 With health by line, clients on different lines choose from different available members.
 """
@@ -48,8 +48,8 @@ CUT_OFF = Reason("nothing_for_line")
 
 
 def configured_lines(domain: AccessDomain, config: Config) -> frozenset[str]:
-    """The lines that this access domain is configured with: those of its pools and, in turn, of their addresses, and
-    those with a ranking."""
+    """The lines that this access domain is configured with: the lines of its pools and of their addresses, and the
+    lines that have a ranking."""
     pools = [config.pools[ref.pool] for ref in domain.pools]
     shares: list[Share] = []
     if find_policy(domain.policy).by_line:
@@ -68,12 +68,12 @@ def configured_lines(domain: AccessDomain, config: Config) -> frozenset[str]:
 
 
 def deciding_lines(domain: AccessDomain, config: Config, availability: Availability) -> frozenset[str]:
-    """The lines that make a difference to this access domain now: also those for which its addresses differ."""
+    """The lines that make a difference to this access domain now: its `configured_lines` and its `split_lines`."""
     return configured_lines(domain, config) | split_lines(domain, config, availability)
 
 
 def split_lines(domain: AccessDomain, config: Config, availability: Availability) -> set[str]:
-    """The lines with a status of their own, of addresses in this access domain that are up only for some."""
+    """The lines on which an address of this access domain has a separate status, because it is up only for some."""
     lines: set[str] = set()
     for status in _statuses_by_line(domain, config, availability):
         if status.is_split:
@@ -83,7 +83,7 @@ def split_lines(domain: AccessDomain, config: Config, availability: Availability
 
 
 def choose(domain: AccessDomain, lines: Lines, config: Config, availability: Availability) -> Choice | None:
-    """The choice for clients on `lines`: canonical codes, the most specific first, only `deciding_lines`.
+    """The choice for clients on `lines`, which are canonical codes from `deciding_lines`, the most specific first.
 
     None if no enabled pool has an enabled address. The records of the zone then answer, as if the access domain were
     disabled.
@@ -115,7 +115,8 @@ def choose_for_each(
 def seen_by(lines: Lines, domain: AccessDomain, config: Config, availability: Availability) -> Availability:
     """The availability of the addresses and pools of an access domain for a client on these lines.
 
-    If no pool is available for the client, those of other lines count: the locations may be what is cut off.
+    If no pool is available for the client, the pools that are available for other lines count. The fault may be with
+    the locations on the client's lines, not with the servers.
     """
     return _seen_on_own_lines(lines, domain, config, availability) or availability.anywhere
 
@@ -193,8 +194,8 @@ def why_not(
 ) -> Reason:
     """Why a pool or an address was not chosen.
 
-    `chosen` are the names that were chosen instead, and `served` is their line, if a line decided. `first`: the pool or
-    address comes before them in the list.
+    `chosen` are the names that were chosen instead, and `served` is their line, if a line decided. `first` says that
+    this pool or address comes before the chosen ones in the list.
     """
     if not status.available:
         return status.reason
@@ -229,7 +230,7 @@ def _statuses_by_line(domain: AccessDomain, config: Config, availability: Availa
 def _seen_on_own_lines(
     lines: Lines, domain: AccessDomain, config: Config, availability: Availability
 ) -> Availability | None:
-    """None if no pool is available for these lines."""
+    """The availability for a client on these lines; None if no pool is available for them."""
     addresses = _statuses(domain, config, availability.seen_from(lines))
     pools = {ref.pool: pool_status(config.pools[ref.pool], config, addresses) for ref in domain.pools}
     return Availability(addresses, pools) if any(pool.available for pool in pools.values()) else None
@@ -347,7 +348,8 @@ def _choose(
 
 
 def _deciding_rule(rule: str, pools: Sequence[ChosenPool]) -> str:
-    """The rule that selected the pools, unless only the choice inside the one selected pool used a fallback rule."""
+    """The `rule` that selected the pools. If it is no fallback rule and selected a single pool, a fallback rule inside
+    that pool takes its place."""
     if len(pools) == 1 and rule not in FALLBACK_TO_OTHER_LINES and pools[0].rule in FALLBACK_TO_OTHER_LINES:
         return pools[0].rule
     return rule

@@ -3,7 +3,7 @@
 The groups follow from the configuration alone, so they stay the same in a failure. They are needed twice:
 
 - A client subnet scope never contains two groups, even while they get the same answer. Some resolvers refresh an answer
-  by asking for the scope that they were given, so all its clients would keep the answer for its first address.
+  by querying for the whole scope. All clients in the scope would then keep the answer for its first address.
 - Queries are counted by the lines that decide, so that a forecast knows how many would move.
 """
 
@@ -21,7 +21,7 @@ from trunkline.lines.catalogue import DEFAULT, ancestors, canonical
 from trunkline.policies import find_policy
 
 MAX_COUNTED_LINES = 3
-"""Lines in the code of one counter, which has at most 255 bytes."""
+"""The most lines that are combined in the code of one counter. A code has at most 255 bytes."""
 
 MemberLines = tuple[tuple[str, ...], ...]
 """The lines of each member of a list, as operators wrote them."""
@@ -45,7 +45,7 @@ class LineUse:
 
     @classmethod
     def of(cls, domain: AccessDomain, config: Config, locations: LocationLines) -> LineUse:
-        """`locations` is the result of `location_lines`, which is the same for all access domains."""
+        """The line use of an access domain. `locations` is from `location_lines`, the same for all access domains."""
         lists: list[MemberLines] = []
         if find_policy(domain.policy).by_line:
             lists.append(tuple([ref.lines for ref in domain.pools]))
@@ -62,7 +62,7 @@ class LineUse:
         return frozenset(self._locations_on).union(*self._members_on)
 
     def group_of(self, client_lines: Sequence[str]) -> Hashable:
-        """Equal for clients that always get the same answer. Their lines begin with the most specific one."""
+        """A key that is equal for clients that always get the same answer. The most specific line comes first."""
         candidates = tuple(
             self._candidates(members_on, client_lines)
             for members, members_on in zip(self.lists, self._members_on, strict=True)
@@ -71,11 +71,11 @@ class LineUse:
         return candidates, self._deciding_locations(client_lines)
 
     def counted_under(self, client_lines: Sequence[str]) -> str:
-        """The client's best line in the lists. It is combined with other lines that decide, in lists or by their
-        locations."""
-        in_lists = {_best(members_on, client_lines) for members_on in self._members_on}
+        """The code under which the client's queries are counted: its best line in the lists, combined with its other
+        lines that decide, either in a list or through their locations."""
+        in_lists = {_best_line(members_on, client_lines) for members_on in self._members_on}
         deciding = [line for line in client_lines if line in in_lists]
-        deciding.append(_best(self._locations_on, client_lines) or DEFAULT)
+        deciding.append(_best_line(self._locations_on, client_lines) or DEFAULT)
         counted: list[str] = []
         for line in deciding:
             is_implied = line == DEFAULT or any(line in (known, *ancestors(known)) for known in counted)
@@ -94,21 +94,21 @@ class LineUse:
 
     def _candidates(self, members_on: dict[str, frozenset[int]], client_lines: Sequence[str]) -> Hashable:
         """The members that the client gets first, then those that replace them."""
-        best = _best(members_on, client_lines)
+        best = _best_line(members_on, client_lines)
         if best is None:
             return ()
         wider = ancestors(best) if self.parent_lines else (DEFAULT,)
         return _without_earlier_elements([members_on[line] for line in (best, *wider) if line in members_on])
 
     def _deciding_locations(self, client_lines: Sequence[str]) -> Hashable:
-        """The locations that decide for the client, then those that do if these have no report."""
+        """The locations that decide for the client, followed by those that take over if the first have no report."""
         return _without_earlier_elements(
             [self._locations_on[line] for line in client_lines if line in self._locations_on]
         )
 
 
 def location_lines(config: Config) -> LocationLines:
-    """The lines with locations, without those that have the same ones as the next wider line."""
+    """The lines that have locations. A line is left out if the next wider line has the same locations."""
     by_line = locations_by_line({*config.locations, *config.found_lines}, config)
     return without_repeats(dict(by_line), lambda locations: locations)
 
@@ -123,7 +123,7 @@ def depends_on_locations(domain: AccessDomain, config: Config) -> bool:
     return len(addresses) > 1 and any(config.addresses[name].monitors for name in addresses)
 
 
-def _best(by_line: Container[str], client_lines: Sequence[str]) -> str | None:
+def _best_line(by_line: Container[str], client_lines: Sequence[str]) -> str | None:
     return next((line for line in client_lines if line in by_line), None)
 
 

@@ -28,8 +28,8 @@ def fallback_choice(domain: AccessDomain, pools: Members, config: Config) -> Cho
 
 
 def as_last_available(domain: AccessDomain, config: Config) -> Availability | None:
-    """The availability when an address was last available; None if it is not stored, or none of these addresses may
-    serve now."""
+    """The availability at the last time that an address was available. None if that is not stored, or if none of the
+    stored addresses may serve now."""
     stored = config.last_good.get(domain.key)
     if stored is None:
         return None
@@ -65,7 +65,7 @@ def _whole_pool(domain: AccessDomain, pools: Members, config: Config) -> Choice:
 
 
 def _all_addresses(pool: Member, config: Config) -> ChosenPool:
-    """The enabled addresses of a pool, without those that an operator forced down, unless there are no others."""
+    """The enabled addresses of a pool. Those that an operator forced down are left out, unless no others remain."""
     refs = sorted(config.pools[pool.name].addresses, key=lambda ref: (ref.serial, ref.address))
     enabled = [ref for ref in refs if config.addresses[ref.address].enabled]
     serving = [ref for ref in enabled if _may_serve(ref.address, config)] or enabled

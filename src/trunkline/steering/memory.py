@@ -21,10 +21,10 @@ from trunkline.steering.choose import Owner, address_members, is_non_preemptive,
 def documents_to_store(
     config: Config, availability: Availability, keys: Iterable[str], *, tidy: bool = True
 ) -> tuple[list[Document], list[Key]]:
-    """The active members and last good addresses to write for the access domains `keys`, and those to delete.
+    """The active members and last good addresses to write for the access domains `keys`, and the keys to delete.
 
-    With `tidy`, those of all access domains are deleted that are no longer used. This is only needed after a change of
-    the configuration.
+    With `tidy`, unused objects are deleted, whichever access domain they belong to. This is only needed after a change
+    of the configuration.
     """
     availability = availability.anywhere  # a fault on one line must not move the clients on others
     existing = (config.access_domains[key] for key in keys if key in config.access_domains)
@@ -69,7 +69,7 @@ def _next_active(owner: Owner, members: Iterable[Member], config: Config) -> Act
 
 
 def _available_addresses(domain: AccessDomain, config: Config, availability: Availability) -> tuple[str, ...]:
-    """The names of all available addresses in its enabled pools; empty if none of these pools is available."""
+    """The names of all available addresses in the enabled pools of an access domain; empty if no pool is available."""
     pools = pool_members(domain, config, availability.pools)
     if not any(pool.available for pool in pools):
         return ()

@@ -1,8 +1,8 @@
 """Orders the members of lists with the policy `fastest` by their measured times, for each line that has locations.
 
 Answers depend only on the stored order, not on times, so they are the same on all nodes and after a restart. A member
-passes another one only for a clear and lasting gain, so a quiet network causes no writes. A member that the locations
-of a line do not reach goes to the end of its order at once.
+overtakes another only for a clear and lasting gain, so a quiet network causes no writes. If the locations of a line do
+not reach a member, it moves to the end of that line's order at once.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ Times = Callable[[str], Mapping[str, float]]
 """The seconds that checks of an address take, by location; infinite where they get no response."""
 
 Reaches = Callable[[str, str], bool]
-"""Whether an address is up by the locations on a line, also if health is not judged by line."""
+"""Whether the locations on a line find an address up, even if health is not judged by line."""
 
 
 class Gain(NamedTuple):
@@ -45,9 +45,9 @@ class Gain(NamedTuple):
     kind: str
     line: str
     faster: str = ""
-    """Empty: the slower member has no time at all, while others have."""
+    """Empty if the finding is that the slower member has no time at all, while other members have."""
     slower: str = ""
-    """Empty together with `faster`: the locations of this line have no times, while those of other lines have."""
+    """Empty, as is `faster`, if the finding is that this line's locations have no times, while other locations have."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,8 +77,8 @@ def ranked_lists(config: Config) -> list[Owner]:
 class Ranker:
     """Evaluates the measured times once.
 
-    `before` has the start of each gain that was clear at the last evaluation, and `gains` receives those of this one.
-    `now` and these starts are times of a monotonic clock.
+    `before` has the start of each gain that was clear at the last evaluation. `gains` receives the starts of the gains
+    that are clear now. `now` and these starts are times of a monotonic clock.
     """
 
     config: Config
@@ -105,7 +105,7 @@ class Ranker:
             name = list_name(owner.kind, owner.key)
             stored = ranking_of(owner, self.config)
             obsolete.discard(name)
-            list_identity = name if isinstance(owner, Pool) else owner.settings  # access domains can share theirs
+            list_identity = name if isinstance(owner, Pool) else owner.settings  # equal settings give equal orders
             cache_key = list_identity, stored
             if cache_key not in new_orders:
                 new_orders[cache_key] = self._orders(owner, stored)
@@ -167,7 +167,7 @@ class Ranker:
         if stored is None:
             return self._first_order(members, line, times)
 
-        def passes(name: str, other: str) -> bool:
+        def overtakes(name: str, other: str) -> bool:
             if name not in times or other not in times or not _is_clear_gain(times[name], times[other]):
                 return False
             return self._note(Gain(members[0].kind, line, name, other))
@@ -177,19 +177,19 @@ class Ranker:
         new_names = [name for name in names if name not in stored.members]
         order: list[str] = []
         for name in stored_names + new_names:
-            passed_positions = [position for position, other in enumerate(order) if passes(name, other)]
-            order.insert(min(passed_positions, default=len(order)), name)
+            overtaken_positions = [position for position, other in enumerate(order) if overtakes(name, other)]
+            order.insert(min(overtaken_positions, default=len(order)), name)
 
         active = stored.active
         if active not in times:
             active = next(name for name in order if name in times)
-        faster = [name for name in order if passes(name, active)]
+        faster = [name for name in order if overtakes(name, active)]
         ranked = tuple(name for name in order if name in stored.members or times.get(name, inf) < inf)
         return LineOrder(line=line, members=ranked, active=faster[0] if faster else active)
 
     def _first_order(self, members: Sequence[Member], line: str, times: Mapping[str, float]) -> LineOrder | None:
-        """The first order of a line follows from the times at once, as soon as all available members that are checked
-        have a time, or have been without one for as long as a gain must last."""
+        """The first order of a line, which follows directly from the times. It waits until each available member that
+        is checked has a time, or has lacked one for MIN_GAIN_DURATION."""
         measured = [name for name, time in times.items() if time < inf]
         if not measured:
             return None
@@ -201,8 +201,8 @@ class Ranker:
         return LineOrder(line=line, members=tuple(measured), active=measured[0])
 
     def _unreached(self, members: Sequence[Member], line: str) -> set[str]:
-        """The available members of which the line reaches at most half of the addresses that it would get. Empty if
-        that is so for all members: then the locations of the line may be what is cut off."""
+        """The available members that the line does not reach: it reaches at most half of the addresses that it would
+        get from them. Empty if that applies to all members, because the line's locations may then be cut off."""
         available = [member for member in members if member.available]
         unreached = set()
         for member in available:
@@ -284,16 +284,17 @@ class Ranker:
 
 
 def _order_in_effect(stored_by_line: Mapping[str, LineOrder], line: str) -> LineOrder | None:
-    """The stored order of the line, or that of a wider line which it was left out for being equal to.
+    """The stored order that applies to a line. A line is not stored if its order equals the order of a wider line, so
+    the wider line's order applies then.
 
-    Only regions are left out for the default line.
+    The order of the default line applies only to regions: see `without_repeats`.
     """
     candidates = chain(line)
     if category_of(line) < Category.REGION:
-        candidates = candidates[:-1]
+        candidates = candidates[:-1]  # without default
     return next((stored_by_line[code] for code in candidates if code in stored_by_line), None)
 
 
 def _is_clear_gain(time: float, other: float) -> bool:
-    """Any time is a gain over none."""
+    """Whether `time` is clearly shorter than `other`. Any time is a gain over a missing (infinite) time."""
     return time < inf and other - time >= max(GAIN_SECONDS, GAIN_SHARE * other)
