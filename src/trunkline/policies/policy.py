@@ -64,8 +64,8 @@ class PolicyInput(NamedTuple):
 class Picked(NamedTuple):
     """The members that a policy has chosen, the rule that decided, and the steps of the explanation.
 
-    `line` is the client's line that decided, if any. `served` is the line of the chosen members. It is another one if
-    the members on `line` are not available.
+    `line` is the client's line that decided, if any. `served` is the line of the chosen members. It differs from `line`
+    if the members on `line` are not available.
     """
 
     draw: Draw
@@ -114,8 +114,7 @@ def selected(member: Member) -> Reason:
 
 
 def down_reason(kind: str, down: Iterable[tuple[str, Reason]]) -> Reason:
-    """The members that are down with their causes. Members with the same cause are listed together. `kind` is pool or
-    address."""
+    """The reason that lists the members that are down, grouped by cause. `kind` is "pool" or "address"."""
     names_by_cause: dict[Reason, list[str]] = {}
     for name, cause in down:
         names_by_cause.setdefault(cause, []).append(name)

@@ -46,8 +46,10 @@ def _fallback(down: tuple[Reason, ...], matched: str, members: Members, wider: S
         steps = *down, _line(DEFAULT), selected(up[0])
         return Picked(Draw.ALL, up[:1], "F1", steps, matched, DEFAULT)
     first = available(members)[0]
-    default = () if matched == DEFAULT else (Reason("default_line_unavailable"),)
-    return Picked(Draw.ALL, (first,), "Q2", (*down, *default, Reason("first_available", name=first.name)), matched)
+    default_steps = () if matched == DEFAULT else (Reason("default_line_unavailable"),)
+    return Picked(
+        Draw.ALL, (first,), "Q2", (*down, *default_steps, Reason("first_available", name=first.name)), matched
+    )
 
 
 def _on(line: str, members: Members) -> list[Member]:
@@ -56,6 +58,7 @@ def _on(line: str, members: Members) -> list[Member]:
 
 @lru_cache(1000)
 def _line(line: str) -> Reason:
+    """The step of the explanation that names a line."""
     return Reason("default_line") if line == DEFAULT else Reason("line", line=line)
 
 
