@@ -43,7 +43,7 @@ FactRanges = tuple[Sequence[int], "array[int]"]
 class BaseTable:
     """The lowest layers, already combined, so that others can be added on top.
 
-    `halves` has the ranges of IPv4 and IPv6, and `facts` the facts that these ranges refer to.
+    `halves` has the IPv4 ranges and the IPv6 ranges. `facts` has the facts that these ranges refer to.
     """
 
     layers: tuple[Layer, ...]
@@ -79,7 +79,7 @@ class LayerMatch:
 
 
 def combine_facts(name: str, above: Facts, below: Facts) -> Facts:
-    """The facts of an address: those of the layer `name` on top of the facts from lower layers."""
+    """The facts of an address: the facts `above`, from the layer `name`, on top of the facts from lower layers."""
     if name == SPECIAL:
         return below if above == NO_FACTS else NO_FACTS
     if name == SUPERNETS:
@@ -89,7 +89,7 @@ def combine_facts(name: str, above: Facts, below: Facts) -> Facts:
 
 
 def compose(layers: Sequence[Layer], version: str, base: BaseTable = EMPTY) -> LineTable:
-    """The line table of these layers, the lowest first. `base` saves time if it has the lowest of them.
+    """The line table of these layers, the lowest first. `base` saves time if it already combines the lowest layers.
 
     Networks with the same lines form a class. Raises LayerRefused for more than CLASS_LIMIT classes.
     """
@@ -173,15 +173,15 @@ def _overlay_all(layers: Sequence[Layer], half: int, below: FactRanges, fact_ind
 
 
 def _overlay(above: Ranges, below: FactRanges, combined: Callable[[int, int], int]) -> FactRanges:
-    """Divides the address space wherever a range of `above` or `below` begins; `combined` gives the index of the facts
-    of each part. Parts without facts above are copied in one step."""
+    """Divides the address space wherever a range of `above` or `below` begins. `combined` returns the index of the
+    facts for each part. Where `above` has no facts, the ranges of `below` are copied in one step."""
     below_starts, below_classes = below
     if len(below_classes) == 1:
         numbers = {number: combined(number, below_classes[0]) for number in sorted(set(above.classes))}
         return above.numbers(), array("I", map(numbers.__getitem__, above.classes))
     starts: list[int] = []
     classes = array("I")
-    results: dict[int, dict[int, int]] = {}
+    renumbered_by_above_class: dict[int, dict[int, int]] = {}
     above_starts = above.numbers()
     begin = 0  # the lower range in which the current upper range begins
     below_count = len(below_classes)
@@ -191,7 +191,7 @@ def _overlay(above: Ranges, below: FactRanges, combined: Callable[[int, int], in
         above_class = above.classes[index]
         part = below_classes[begin:end]
         if above_class:
-            renumbered = results.setdefault(above_class, {})
+            renumbered = renumbered_by_above_class.setdefault(above_class, {})
             distinct = part if len(part) < 4 else set(part)  # a set only pays for longer parts
             for below_class in distinct:
                 if below_class not in renumbered:
@@ -226,11 +226,12 @@ def _joined(bits: int, starts: Sequence[int], classes: array[int]) -> Ranges:
 def matching_lines(facts: Facts) -> Labels:
     """All matching lines in order of precedence: search engines, cloud vendors, carriers, regions.
 
-    A carrier line stands for the carrier's network in mainland China, because that is where traffic between carriers is
-    slow. Networks that Chinese carriers run abroad (China Telecom Global, China Mobile Hong Kong …) match no carrier
-    line, but the region of their country, or `oversea` if the country is unknown or given as mainland China. Addresses
-    of a mainland network that are used abroad match the carrier line, but no province. Hong Kong, Macao and Taiwan are
-    under `os_asia`. An unknown country matches no region.
+    - A carrier line stands for the carrier's network in mainland China, where traffic between carriers is slow.
+    - Networks that Chinese carriers run abroad (China Telecom Global, China Mobile Hong Kong …) match no carrier line.
+      They match the region of their country, or `oversea` if the country is unknown or given as mainland China.
+    - Addresses of a mainland network that are used abroad match the carrier line, but no province.
+    - Hong Kong, Macao and Taiwan are under `os_asia`.
+    - An unknown country matches no region.
     """
     province = province_code(facts.province) if facts.province and facts.country == "CN" else ""
     narrowest = (facts.search, facts.cloud, _carrier_line(facts.carrier, province), _region_line(facts, province))

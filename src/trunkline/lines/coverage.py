@@ -18,8 +18,10 @@ NOT_GLOBAL_V6 = ("::/3", "4000::/2", "8000::/1")
 
 @dataclass(frozen=True, slots=True)
 class AddressCount:
-    """Addresses that match a line, whether or not it is their best one: `v4` addresses, `v6` /48 networks, and the
-    number of prefixes in the table."""
+    """The addresses that match a line, whether or not it is their best line.
+
+    `v4` counts addresses and `v6` counts /48 networks. The other two fields count prefixes in the table.
+    """
 
     v4: int = 0
     v6: int = 0
@@ -32,7 +34,7 @@ class Coverage:
     """The coverage of each line, the number of public addresses, and how many of these match only `default`.
 
     `v4` and `unknown_v4` count addresses, `v6` and `unknown_v6` count /48 networks. Public addresses are those that are
-    not special-purpose; for IPv6 only 2000::/3, most of which is not assigned yet.
+    not special-purpose. In IPv6 only 2000::/3 is public, and most of it is not assigned yet.
     """
 
     lines: Mapping[str, AddressCount]
@@ -48,7 +50,7 @@ class Coverage:
 
 def coverage(table: LineTable) -> Coverage:
     """The coverage of all lines except `default` (0.4 s for 646,000 ranges)."""
-    v4, v6 = (_Half(half, table.classes) for half in table.client_classes.halves)
+    v4, v6 = (_FamilyCounts(half, table.classes) for half in table.client_classes.halves)
     lines = {
         line: AddressCount(v4.sizes[line], networks_of_48_bits(v6.sizes[line]), v4.prefixes[line], v6.prefixes[line])
         for line in sorted((v4.sizes | v6.sizes).keys() - {DEFAULT})
@@ -62,7 +64,7 @@ def coverage(table: LineTable) -> Coverage:
     )
 
 
-class _Half:
+class _FamilyCounts:
     """One address family: addresses and prefixes per line, and the number of public and of unknown addresses."""
 
     def __init__(self, ranges: Ranges, classes: Sequence[Labels]) -> None:
@@ -89,8 +91,8 @@ class _Half:
 def _count_prefixes(first: int, after: int) -> int:
     """The number of CIDR prefixes that cover exactly the addresses from `first` to `after` - 1.
 
-    `middle` is the multiple of the largest power of two between them. On both sides of it each set bit of the length is
-    one prefix.
+    The range is split at `middle`, the address in it that is a multiple of the largest power of two. Each of the two
+    parts needs one prefix for each set bit of its length.
     """
     width = (first ^ after).bit_length() - 1
     middle = after >> width << width

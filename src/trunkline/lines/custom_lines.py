@@ -10,7 +10,7 @@ from trunkline.lines.layer import Layer
 from trunkline.lines.splice import LineRange
 from trunkline.lines.table import LineTable
 
-if TYPE_CHECKING:  # a node needs this module before its first answer
+if TYPE_CHECKING:  # keeps the import light: a node loads this module before its first answer
     from trunkline.documents.line import CustomLine
 
 AddressRange = tuple[int, int, int]

@@ -40,8 +40,8 @@ def embedded_sources() -> Mapping[str, Source]:
 
 @cache
 def provinces() -> Layer:
-    """The embedded layer of provinces. It is treated like an imported one, because it moves users to other servers:
-    new installations begin with it, others get it by `trunkline lines rebuild`."""
+    """The embedded layer of provinces. It is treated like an imported layer, because adding it moves users to other
+    servers. New installations begin with it; existing ones get it with `trunkline lines rebuild`."""
     return unpack_layer(_read("province.xz"))
 
 

@@ -38,9 +38,9 @@ class _Span(NamedTuple):
 def compare_layer(ours: Sequence[Layer], theirs: Layer) -> FileComparison:
     """Compares a layer with our layers (the lowest first), wherever it has values for public addresses.
 
-    Carriers are only compared where one side has a carrier of the mainland. Most of the world has none, and would hide
-    the differences. A source that assigns Hong Kong, Macao and Taiwan to CN differs here, because they have lines of
-    their own.
+    Carriers are only compared where one side has a mainland carrier. Most of the world has none, and all these
+    addresses would hide the differences. A source that assigns Hong Kong, Macao and Taiwan to CN is reported as
+    different, because these regions have lines of their own.
     """
     known = merge_layers(ours)
     claimed = merge_layers((theirs, special()))

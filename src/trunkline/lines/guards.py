@@ -12,7 +12,7 @@ from trunkline.lines.ranges import Labels
 from trunkline.lines.table_diff import LineChange, LineTableDiff
 
 MIN_KEPT_SHARE = 0.8
-"""The share of its addresses that each carrier must keep, and so must mainland China and the rest of the world."""
+"""The share of its addresses that a line must keep. It applies to each carrier and to the lines in WORLD."""
 
 MAX_CHANGED_SHARE = 0.05
 """The share of all carriers' addresses that may change to another carrier or to none."""
@@ -34,8 +34,8 @@ def violations(diff: LineTableDiff, results: Sequence[Result], *, large: float =
     """The reasons why the new table may not replace the current one; empty if it may.
 
     `diff` compares the two tables. `results` are the known resolvers in the new table. IPv4 and IPv6 are checked
-    separately. Addresses that have no carrier now may change to any. Carriers with less than the share `large` of all
-    carriers' addresses are not checked; `notices` reports their losses.
+    separately. Addresses that have no carrier now may change to any carrier. A carrier is not checked if its share of
+    all carriers' addresses is below `large`; `notices` reports its losses.
     """
     requirement = f"at least {100 * MIN_KEPT_SHARE:.0f} % are required"
     losses = [f"{loss}, and {requirement}; {OVERRIDE}" for share, loss in _losses(diff) if share >= large]

@@ -23,10 +23,12 @@ OVERSEAS = "oversea"
 class Facts:
     """Facts from one source, or combined from several. An empty field is unknown.
 
-    `carrier` is a level 1 carrier line (telecom, edu …), OVERSEAS or NO_CARRIER; `province` an ISO 3166-2:CN code
-    without "CN-"; `country` an ISO 3166-1 code, where HK, MO and TW are separate; `cloud` and `search` are codes of
-    lines of those categories. `evidence` is text from the source for people, such as "AS4134 Chinanet". `asn` is the AS
-    number in digits, which only custom lines use.
+    carrier        a level 1 carrier line (telecom, edu …), OVERSEAS or NO_CARRIER
+    province       an ISO 3166-2:CN code without "CN-"
+    country        an ISO 3166-1 code; HK, MO and TW are separate
+    cloud, search  the code of a line in that category
+    evidence       text from the source for display, such as "AS4134 Chinanet"
+    asn            the AS number in digits, which only custom lines use
     """
 
     carrier: str = ""
@@ -99,7 +101,7 @@ class Layer:
 
 
 def build_layer(name: str, rows: Iterable[Row], source: Source | None = None) -> Layer:
-    """Builds a layer from rows in any order. Where rows overlap, the narrowest counts, or the last of equal ones.
+    """Builds a layer from rows in any order. Where rows overlap, the narrowest counts; if equally narrow, the last.
 
     Rows in ascending order are processed fastest. A row needs 12 bytes of memory for IPv4 and 36 for IPv6 while the
     layer is built, and more if rows are not in order. Raises LayerRefused for more than MAX_DISTINCT_FACTS different
@@ -235,9 +237,9 @@ class _Addresses:
 
     def __init__(self, bits: int) -> None:
         self.words = array("I" if bits == 32 else "Q")
-        self.append = self.words.append if bits == 32 else self._append_both
+        self.append = self.words.append if bits == 32 else self._append_two_words
 
-    def _append_both(self, number: int) -> None:
+    def _append_two_words(self, number: int) -> None:
         self.words.append(number >> 64)
         self.words.append(number & LOW_64_BITS)
 

@@ -21,8 +21,9 @@ SEATS = {
     "unicom": ("Jinrongjie", "Beijing", "Shanghai", "Yangpu", "Xiabancheng", "Baoji"),
     "mobile": ("Guangzhou", "Jinrongjie", "Haidian", "Beijing"),
 }
-"""Cities by carrier. Found by a comparison of DB-IP with ip2region in December 2026: of the addresses in these cities,
-most are in another province; of the others, 97 to 99 % are in the right one."""
+"""For each carrier, the cities that say nothing about the province. They are from a comparison of DB-IP with ip2region
+in December 2026. Most addresses in these cities are really in another province, while 97 to 99 % of the addresses in
+other cities have the right province."""
 
 
 def known_shares(matched: Mapping[str, int]) -> Mapping[str, float]:
@@ -43,7 +44,7 @@ def known_shares(matched: Mapping[str, int]) -> Mapping[str, float]:
 
 
 def rows_of_provinces(rows: Iterable[Row], table: LineTable) -> Iterator[Row]:
-    """The provinces of the carriers in `SEATS`, for IPv4: IPv6 databases have nearly everything in Beijing.
+    """The provinces of the carriers in `SEATS`. Only for IPv4, because databases put nearly all of IPv6 in Beijing.
 
     `rows` are in ascending order, with the city as evidence. `table` says which carrier a network belongs to.
     """

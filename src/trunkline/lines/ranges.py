@@ -24,8 +24,8 @@ class Interval:
 def flatten(ranges: Iterable[tuple[int, int, str]]) -> list[Interval]:
     """Converts ranges (first, last, label), which may overlap, to disjoint intervals in ascending order.
 
-    An interval has the labels of all ranges that cover it: that of the narrowest range first, then in alphabetical
-    order. Neighbours with equal labels are joined. Addresses in no range are in no interval.
+    An interval has the labels of all ranges that cover it, the narrowest range first; ties are in alphabetical order.
+    Neighbours with equal labels are joined. Addresses in no range are in no interval.
     """
     events = []  # (address, whether a range begins or ends there, the range)
     for first, last, label in set(ranges):
@@ -92,7 +92,7 @@ class Ranges:
         return [high << 64 | low for high, low in zip(self.starts[0::2], self.starts[1::2], strict=True)]
 
     def ends(self, after_all: int | None = None) -> Iterator[int]:
-        """The address after each range. The last range ends before `after_all`, by default with the address space."""
+        """The address after each range. For the last range this is `after_all`, by default 2 ** bits."""
         if after_all is None:
             after_all = 1 << self.bits
         firsts: Iterator[int] = iter(self.starts)
@@ -212,4 +212,4 @@ def _pieces(ours: Ranges, theirs: Ranges, first: int, after_all: int) -> Iterato
 
 def networks_of_48_bits(addresses: int) -> int:
     """The number of IPv6 /48 networks, the usual size for one site, that this many addresses fill."""
-    return addresses >> 80
+    return addresses >> (128 - 48)

@@ -29,7 +29,7 @@ class ClassNumbers:
         self._numbers: dict[tuple[Labels, int], int] = {}
 
     def above(self, custom_lines: Labels, below: int) -> int:
-        """The class with the lines `custom_lines` before those of the class `below`."""
+        """The number of the class that has `custom_lines`, followed by the lines of the class `below`."""
         number = self._numbers.setdefault((custom_lines, below), len(self.classes))
         if number == len(self.classes):
             remaining = [line for line in self.classes[below] if line not in custom_lines]

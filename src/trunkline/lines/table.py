@@ -118,7 +118,7 @@ class LineTable:
 
 
 def _example_in(ranges: Ranges, position: int) -> IPAddress:
-    """The second address of a range, because the first one is usually the network address; or its only one."""
+    """The second address of a range, since the first is usually the network address. The first if there is no other."""
     return to_address(ranges.bits, min(ranges.first(position) + 1, ranges.last(position)))
 
 

@@ -36,11 +36,12 @@ class LineTotals:
 
 @dataclass(frozen=True, slots=True)
 class LineTableDiff:
-    """All addresses whose lines change, or the order of their lines; the largest changes first.
+    """The addresses whose lines, or the order of whose lines, change.
 
-    `v4` addresses and `v6` /48 networks are known, which means that one of the tables has more than `default` for them.
-    `lines` has the result of `by_line`, if it was computed before changes were combined. `old_sizes` has the addresses
-    of each line in the old table, in the same units.
+    changes    the changes, the largest first
+    v4, v6     the known IPv4 addresses and IPv6 /48 networks: one of the tables has more than `default` for them
+    lines      the result of `by_line`, if it was computed before changes were combined
+    old_sizes  the IPv4 addresses and IPv6 /48 networks of each line in the old table
     """
 
     changes: tuple[LineChange, ...]
@@ -81,7 +82,7 @@ class LineTableDiff:
 
 
 def limited_to(diff: LineTableDiff, lines: Container[str]) -> LineTableDiff:
-    """Combines changes that differ only in other lines than these. The totals of each line stay the same."""
+    """Combines the changes that are equal if only these `lines` count. The totals of each line stay the same."""
     v4: Counter[LinePair] = Counter()
     v6: Counter[LinePair] = Counter()
     for change in diff.changes:
@@ -114,7 +115,7 @@ def _sizes_by_lines(
 ) -> Mapping[LinePair, int]:
     """The number of addresses for each pair of lines before and after."""
     by_classes: defaultdict[tuple[int, int], int] = defaultdict(int)
-    skipped = before.sizes(len(classes_before))  # what remains of these sizes is in equal chunks
+    skipped = before.sizes(len(classes_before))  # after the loop: the addresses in chunks that are equal in both tables
     for _, size, old_class, new_class in differing_ranges(before, after):
         by_classes[old_class, new_class] += size
         skipped[old_class] -= size

@@ -7,9 +7,9 @@ CRC-32 of all that, 32 bit, low byte first
 
 Classes are 32-bit words in a layer, 16-bit words in a table.
 
-A compressed file has its columns in byte planes (the lowest bytes of all entries, then the second ones …), because that
-compresses best. Every start of a node reads the table, but not the layers: so the table is not in xz, which would make
-it smaller, and reading it three times as slow.
+A compressed file has its columns in byte planes (the lowest bytes of all entries, then the second bytes …), because
+that compresses best. Layers are compressed with xz. The table uses zlib, because a node reads it at every start: xz
+would make it smaller, but three times as slow to read.
 """
 
 from __future__ import annotations

@@ -15,7 +15,7 @@ from trunkline.lines.catalogue import DEFAULT, ancestors, canonical, catalogue
 from trunkline.reasons.reason import Reason
 
 Unmatched = Mapping[str, int | None]
-"""Lines with few addresses → their IPv4 addresses in the table; None if there are no addresses at all."""
+"""Lines with few addresses → the number of their IPv4 addresses in the table; None if they have no addresses at all."""
 
 MIN_ADDRESSES = 1 << 16
 """A line of a province with fewer IPv4 addresses is incomplete: large carriers have millions in each province."""
@@ -37,7 +37,7 @@ def _is_sparse(code: str, count: int) -> bool:
 
 
 def warn_of_unmatched(config: Config, unmatched: Unmatched, changed: Iterable[Key] | None = None) -> list[Problem]:
-    """A warning for each reference that uses such lines; with `changed`, only in these documents."""
+    """A warning for each reference that uses an `unmatched` line; with `changed`, only in these documents."""
     documents: Iterable[Document] = config.documents.values()
     if changed is not None:
         documents = [config.documents[key] for key in changed if key in config.documents]
