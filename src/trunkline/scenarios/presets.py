@@ -128,7 +128,7 @@ class ActiveStandbyMultiIsp(ServerScenario):
     standby_unicom: Endpoints = Field(("127.6.6.6",), description="the standby's addresses on China Unicom's network")
 
     def pools(self) -> Iterable[PoolPlan]:
-        """Mobile Primary, Telecom Primary, Unicom Primary and Global Primary, then these four for the standby."""
+        """Mobile Primary, Telecom Primary, Unicom Primary and Global Primary, then four such pools for the standby."""
         for centre in CENTRES:
             suffix = f" {centre.capitalize()}"
             servers = {

@@ -24,7 +24,7 @@ EXAMPLE_NAME = "gtm.example.com"
 EXAMPLE_ZONE = "example.com"
 
 Integer = Annotated[int, Field(strict=True)]
-"""An integer. The document that it is used in checks its range."""
+"""An integer. Its range is checked by the document that it goes into."""
 
 
 class Scenario(Part):
