@@ -8,10 +8,11 @@ from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from trunkline.reasons.reason import Reason
 
 Step = Reason | Set[str] | None
-"""The names that the CNAME records of a name lead to; or why it has no address; None if it may have one."""
+"""What a lookup of one name finds: the targets of its CNAME records, or the reason why it has no address, or None if it
+may have an address."""
 
 MAX_NAMED = 16
-"""Names of a loop that its reason lists."""
+"""The most names of a loop that are listed in its reason."""
 
 
 class Chains:
@@ -28,8 +29,8 @@ class Chains:
         return self._results[name]
 
     def _solve(self, start: str) -> None:
-        """Determines the result of every name that `start` leads to. An address counts before a name without one, and
-        that before a loop."""
+        """Determines the result of every name that `start` leads to. If the chains of a name end differently, an
+        address takes precedence, then a name without an address, then a loop."""
         reached = [start]
         sources: dict[str, list[str]] = {start: []}
         first_targets: dict[str, str] = {}
@@ -51,7 +52,7 @@ class Chains:
                 self._solve_loop(name, first_targets)
 
     def _pass_back(self, ends: Iterable[str], sources: Mapping[str, Sequence[str]]) -> None:
-        """Gives each name without a result the result of the closest of these ends that it leads to."""
+        """Passes the results of these ends back along the chains. A name without a result takes its closest end's."""
         waiting = deque(ends)
         while waiting:
             name = waiting.popleft()
@@ -61,7 +62,8 @@ class Chains:
                     waiting.append(source)
 
     def _solve_loop(self, start: str, first_targets: Mapping[str, str]) -> None:
-        """Finds the result for a name whose chains all end in loops. Names before a loop share its first reason."""
+        """Finds the result for a name whose chains all end in loops. Names that lead into a loop get the reason of the
+        name at which they enter it."""
         path: dict[str, int] = {}
         name = start
         while name not in path and name not in self._results:

@@ -23,7 +23,8 @@ from trunkline.steering.choice import Choice
 from trunkline.steering.choose import configured_lines
 
 MAX_CACHED_SETTINGS = 2000
-"""Settings whose comparison is cached. If each access domain has its own, a larger cache would only take memory."""
+"""The most settings whose comparison is cached. If no access domains share settings, a larger cache only takes
+memory."""
 
 Compilation = tuple[Compiler, Compiled]
 
@@ -81,11 +82,11 @@ class _Side:
         self._zone_answers = ZoneAnswers(compiled.config)
 
     def ttl(self, key: str) -> int | None:
-        """None if the access domain is not steered."""
+        """The TTL of an access domain; None if it is not steered."""
         return self.config.access_domains[key].ttl if key in self.choices else None
 
     def answer_key(self, key: str) -> AnswerKey | None:
-        """None if the access domain is not steered."""
+        """The `answer_key` of an access domain; None if it is not steered."""
         return answer_key(self.config.access_domains[key], self.config) if key in self.choices else None
 
     def zone_records(self, key: str) -> tuple[str, ...]:
@@ -141,12 +142,13 @@ class _Comparison:
     def count(self, key: str) -> int:
         """The number of `changes`."""
         switches = self._visible_switches(key)
-        if _has_repeated_line(switches):  # some may be equal
+        if _has_repeated_line(switches):  # some may give equal changes, which count once
             return len(self.changes(key))
         return len(switches)
 
     def _visible_switches(self, key: str) -> list[_Switch]:
-        """The switches with the zone's records in place of a missing choice, unless these are the same addresses."""
+        """The switches, with the zone's records in place of a missing choice. A switch is left out if these records
+        are the addresses that clients get on its other side."""
         switches = self._switches(key)
         if not switches:
             return switches

@@ -1,8 +1,8 @@
 """Compiles documents and health into a snapshot for the engine. The same input always gives the same snapshot.
 
 A snapshot has the records of the zones, and all answers of each access domain (a name whose answers depend on health
-and on the client's lines). The line table sorts all IP addresses into classes with the same lines. A view is what is
-left of these lines if only those count that an access domain uses. A plan has the answer for each class.
+and on the client's lines). The line table sorts all IP addresses into classes with the same lines. A view is the lines
+of a class, reduced to the lines that an access domain uses. A plan has the answer for each class.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ from trunkline.steering.choice import Choice, ChosenPool, Draw
 from trunkline.steering.choose import active_member, choose_for_each, configured_lines, ranking_of, split_lines
 from trunkline.steering.client_groups import LineUse, LocationLines, depends_on_locations, location_lines
 
-MAX_PASSING_VIEWS = 256
+MAX_TRANSIENT_VIEWS = 256
 
 MAX_CACHED_GROUPINGS = 4096
 
@@ -50,8 +50,8 @@ Choices = Mapping[View, Choice]
 class Compiled:
     """A snapshot with its documents, and the choices with their reasons.
 
-    `choices` has the choices of each enabled access domain, by key. One without an enabled address has none, and the
-    zone's own records answer.
+    `choices` has the choices of each enabled access domain, by key. They are empty if the access domain has no enabled
+    address; the zone's own records then answer.
 
     `failures` has the zones and access domains in which an internal error occurred. They keep their former answers.
     """
@@ -106,8 +106,8 @@ class Compiler:
     ) -> Compiled:
         """Compiles these access domains, and keeps the others.
 
-        `keys` must contain every access domain that changed since `before`, or whose pools and addresses did, including
-        removed ones; and all of them if `before` was compiled for another line table.
+        `keys` must contain every access domain that was changed or removed since `before`, or whose pools or addresses
+        changed. If `before` was compiled for another line table, `keys` must contain all access domains.
         """
         failures: dict[Key, Reason] = {}
         choices, steered, removed = self._steer(before, config, availability, keys, failures)
@@ -142,7 +142,8 @@ class Compiler:
         keys: Collection[str],
         failures: dict[Key, Reason],
     ) -> tuple[dict[str, Choices], dict[SteeredKey, Steered], list[str]]:
-        """The choices of these access domains, the entries that differ, and the keys of those that do not answer.
+        """Returns the choices of these access domains, the snapshot entries that differ from `before`, and the keys of
+        the access domains that are deleted or disabled.
 
         Answers are determined once for all access domains with the same settings. Access domains with internal
         errors are added to `failures`, and keep their former answers.
@@ -173,7 +174,7 @@ class Compiler:
                 failures[domain.kind, key] = internal_error(error)
                 if known and not has_new_table:
                     continue
-                # Resolvers then query another server.
+                # No former answer can be kept, so answer SERVFAIL: resolvers then query another server.
                 served = _same_for_all(self.views(frozenset()), self._grouping(LineUse()), Draw.FAIL)
             choices[key] = served.choices
             entry = Steered(*name, domain.ttl, served.plan, served.answers)
@@ -198,9 +199,9 @@ class Compiler:
         return self._views[configured]
 
     @cached_property
-    def _passing_views(self) -> Callable[[frozenset[str]], Views]:
-        """The views for lines that matter because of health. These change, so few are kept."""
-        return lru_cache(MAX_PASSING_VIEWS)(partial(Views.of, self.table))
+    def _transient_views(self) -> Callable[[frozenset[str]], Views]:
+        """The views for lines that matter only because of health. These lines change, so the cache is small."""
+        return lru_cache(MAX_TRANSIENT_VIEWS)(partial(Views.of, self.table))
 
     @cached_property
     def _grouping(self) -> Callable[[LineUse], Grouping]:
@@ -230,7 +231,7 @@ class Compiler:
         """
         configured = configured_lines(domain, config)
         lines = configured | split_lines(domain, config, availability)
-        views = self.views(lines) if lines == configured else self._passing_views(lines)
+        views = self.views(lines) if lines == configured else self._transient_views(lines)
         grouping = self._grouping(LineUse.of(domain, config, locations))
         choices = choose_for_each(domain, views.distinct, config, availability, earlier)
         return _served(views, grouping, choices, domain) if choices else _same_for_all(views, grouping, Draw.ALL)
@@ -294,8 +295,8 @@ def _regrouped_domains(before: Config, after: Config) -> list[str]:
     if before is after:
         return []
     locations = location_lines(after)
-    is_switched = bool(locations) and before.settings.by_line != after.settings.by_line
-    if locations == location_lines(before) and not is_switched:
+    by_line_switched = bool(locations) and before.settings.by_line != after.settings.by_line
+    if locations == location_lines(before) and not by_line_switched:
         return []
     return [
         key
@@ -313,8 +314,8 @@ def _same_for_all(views: Views, grouping: Grouping, draw: Draw) -> Served:
 def _served(views: Views, grouping: Grouping, choices: Choices, domain: AccessDomain) -> Served:
     """The answers for all views.
 
-    Equal answers are stored once: the engine then sees that neighbouring networks get the same answer, and returns an
-    EDNS client subnet scope for all that are in one group, so that resolvers can cache the answer for more clients.
+    Equal answers are stored once. The engine then sees that neighbouring networks of one group get the same answer, and
+    returns one EDNS client subnet scope for them all. So resolvers can cache the answer for more clients.
     """
     numbers: dict[Answer, int] = {}
     number_of: dict[int, int] = {}  # by the identity of a choice, because hashing it is slow
@@ -339,7 +340,7 @@ def answer_of(choice: Choice, *, names_apart: bool) -> Answer:
 
 
 def _group(pool: ChosenPool, names_apart: bool) -> Group:
-    """With a single address the selection makes no difference. All members of a pool have the same type."""
+    """The records of a pool, whose members all have the same type. With a single address, the draw does not matter."""
     addresses = pool.addresses
     first_endpoint = addresses[0].endpoint
     is_cname = names_apart and endpoint_type(first_endpoint) == "domain"

@@ -25,8 +25,10 @@ from trunkline.steering.choice import Choice
 
 @dataclass(frozen=True, slots=True)
 class DeadEnds:
-    """The statuses that replace those from health checks, by key. `users` has the access domains that answer with each
-    of the `addresses`."""
+    """The statuses that replace the results of health checks, by key.
+
+    `users` has, for each address that leads nowhere, the access domains that answer with it.
+    """
 
     addresses: dict[str, Status] = field(default_factory=dict)
     pools: dict[str, Status] = field(default_factory=dict)
@@ -67,7 +69,7 @@ def find_dead_ends(compiled: Compiled, availability: Availability) -> DeadEnds:
 def _add_access_domains(
     dead_ends: DeadEnds, keys: Iterable[str], compiled: Compiled, availability: Availability, finder: DeadEndFinder
 ) -> None:
-    """Examines access domains with the same choices and settings only once."""
+    """Adds these access domains to `dead_ends`. Those with the same choices and settings are examined only once."""
     results: dict[tuple[int, object], tuple[Status | None, Collection[str]]] = {}
     for key in keys:
         group = id(compiled.choices.get(key)), compiled.config.access_domains[key].settings
@@ -122,7 +124,7 @@ def causes(dead_ends: DeadEnds, compiled: Compiled) -> Mapping[str, Reason]:
 
 
 def _with_dead_ends(status: Status, reasons: Collection[Reason], count: int) -> Status:
-    """The status of something with `count` addresses, of which some lead nowhere."""
+    """The status of an object with `count` addresses, of which some lead nowhere for these `reasons`."""
     health = Health.EXCEPTIONAL if len(reasons) == count else Health.OK_ALERT
     distinct_reasons = list(dict.fromkeys(reasons))
     return replace(status, health=health, reason=several(distinct_reasons))
@@ -152,17 +154,17 @@ def _step(compiled: Compiled, type_: str, name: str) -> Step:
     for steered_type in ("CNAME", *types):
         steered += compiled.choices.get(f"{owner}/{steered_type}", {}).values()
     if steered:
-        following = {endpoint for choice in steered for endpoint in choice.endpoints}
+        next_endpoints = {endpoint for choice in steered for endpoint in choice.endpoints}
     elif RdataType.CNAME in records:
-        following = {to_text(rdata.target) for rdata in records[RdataType.CNAME].rdatas}  # type: ignore[attr-defined]
+        next_endpoints = {to_text(rdata.target) for rdata in records[RdataType.CNAME].rdatas}  # type: ignore[attr-defined]
     elif any(RdataType[address_type] in records for address_type in types):
         return None
     elif aliases := _aliases_of_addresses(owner, compiled):
-        following = aliases
+        next_endpoints = aliases
     else:
         return Reason("cname_to_name_without_address", name=name, types=types, zone=zone.name)
-    if following and all(endpoint_type(endpoint) == "domain" for endpoint in following):
-        return following
+    if next_endpoints and all(endpoint_type(endpoint) == "domain" for endpoint in next_endpoints):
+        return next_endpoints
     return None
 
 

@@ -40,15 +40,15 @@ PRIVATE_LENGTH = 32
 PUBLIC_LENGTH = 64
 """The lengths of the two parts of a P-256 key (RFC 6605 section 4)."""
 
-_HEAD = struct.Struct("<4sHHQ")
-_FRAME = struct.Struct("<QI")
-_CLASSES = struct.Struct("<III")
-_SET = struct.Struct("<HIH")
-_STEERED = struct.Struct("<HIIH")
-_PLAN_CHANGE = struct.Struct("<HI")
-_LIST = struct.Struct("<BH")
-_OPTIONS = struct.Struct("<BHIB")
-_LIMITS = struct.Struct("<5IHH")
+_HEAD = struct.Struct("<4sHHQ")  # magic, version, reserved, length of the steps
+_FRAME = struct.Struct("<QI")  # length, CRC-32
+_CLASSES = struct.Struct("<III")  # numbers of classes, IPv4 ranges and IPv6 ranges
+_SET = struct.Struct("<HIH")  # type, TTL, number of records
+_STEERED = struct.Struct("<HIIH")  # type, TTL, plan, number of answers
+_PLAN_CHANGE = struct.Struct("<HI")  # type, plan
+_LIST = struct.Struct("<BH")  # draw, number of members
+_OPTIONS = struct.Struct("<BHIB")  # extended errors, TCP idle time, query log, number of secrets
+_LIMITS = struct.Struct("<5IHH")  # three UDP limits, three TCP limits, number of exempt networks
 _U8 = struct.Struct("<B")
 _U16 = struct.Struct("<H")
 _U32 = struct.Struct("<I")
@@ -177,7 +177,7 @@ def _zone_key(key: ZoneKey) -> bytes:
 
 
 def _all_steered(change: Change) -> Iterable[bytes]:
-    """First changed plans, then changed entries. Each plan is written once, before the entries that refer to it."""
+    """The steps for plan changes, then for changed entries. Each plan is written once, before the steps that use it."""
     plan_changes = sorted(change.plan_changes.items())
     put = [change.steered[name] for name in sorted_in_steps(change.steered)]
     plans = [*(plan for _, plan in plan_changes), *(entry.plan for entry in put)]
@@ -220,7 +220,8 @@ def _answer(answer: Answer) -> bytes:
 
 def _group(group: Group) -> bytes:
     head = _list(group.draw, len(group.rdatas), group.weights)
-    return (b"\x01" if group.cname else b"\x00") + head + _rdatas(group.rdatas)
+    is_cname = b"\x01" if group.cname else b"\x00"
+    return is_cname + head + _rdatas(group.rdatas)
 
 
 def _list(draw: Draw, length: int, weights: tuple[int, ...]) -> bytes:

@@ -1,7 +1,7 @@
 """Finds what is wrong now, by cause: the addresses, pools and access domains that are not available, and their effect.
 
-An access domain is a DNS name that is answered from pools of addresses. One without an available address is an incident
-itself only if it has no pool; otherwise its addresses or pools are.
+An access domain is a DNS name that is answered from pools of addresses. If it has no available address, its addresses
+or pools are the incidents. The access domain itself is an incident only if it has no pool.
 """
 
 from __future__ import annotations
@@ -40,14 +40,15 @@ MAX_CHANGES = 10
 """Changed answers that are listed for each incident."""
 
 MAX_GROUPS = 1000
-"""Number of groups of access domains with the same settings that are examined, the largest first: to determine what
-clients would get otherwise takes about 0.4 ms for each. In the other groups, all access domains that use the address
-count as affected."""
+"""The most groups of access domains with the same settings that are examined, the largest first. It takes about 0.4 ms
+for each group to determine what its clients would get without the failure. In the remaining groups, all access domains
+that use the address count as affected."""
 
 MAX_IN_SENTENCE = 3
 """Maximum number of changes, lines and addresses in a sentence."""
 
 ANY = "any"
+"""Stands for all lines."""
 
 UP = Status(Health.OK, True, Reason("all_addresses_available"))
 
@@ -69,19 +70,19 @@ def find_incidents(compiled: Compiled, availability: Availability, held: Mapping
     config = compiled.config
     addresses = dict(_address_causes(config, availability, held))
     pools = dict(_pool_causes(config))
-    of_addresses, of_pools = EffectFinder(compiled, availability, addresses.keys()).effects(pools)
+    address_effects, pool_effects = EffectFinder(compiled, availability, addresses.keys()).effects(pools)
     degraded = {name: cause for name, cause in _degraded(availability) if name not in addresses}
-    of_degraded, _ = EffectFinder(compiled, availability, degraded.keys()).effects(())
-    of_addresses |= of_degraded
+    degraded_effects, _ = EffectFinder(compiled, availability, degraded.keys()).effects(())
+    address_effects |= degraded_effects
     addresses |= degraded
     dead_ends = find_dead_ends(compiled, availability)
     for name, reason in causes(dead_ends, compiled).items():
         keys = dead_ends.users[name]
         unavailable = sum(not dead_ends.access_domains[key].available for key in keys)
         addresses[name] = _Cause("down", reason)
-        of_addresses[name] = Effect(len(keys), unavailable, nsmallest(MAX_EXAMPLES, keys))
-    incidents = [_incident("address", name, cause, of_addresses[name], config) for name, cause in addresses.items()]
-    incidents += [_incident("pool", name, cause, of_pools[name], config) for name, cause in pools.items()]
+        address_effects[name] = Effect(len(keys), unavailable, nsmallest(MAX_EXAMPLES, keys))
+    incidents = [_incident("address", name, cause, address_effects[name], config) for name, cause in addresses.items()]
+    incidents += [_incident("pool", name, cause, pool_effects[name], config) for name, cause in pools.items()]
     incidents += _domains_without_pools(compiled)
     return tuple(sorted(incidents, key=_urgency))
 
@@ -178,8 +179,11 @@ def _incident(kind: str, name: str, cause: _Cause, effect: Effect, config: Confi
 
 @dataclass
 class Effect:
-    """Adds up the effect of one cause; see Incident. `counts` has the number of access domains with each change.
-    `unexamined` access domains are in none of them: see MAX_GROUPS."""
+    """Adds up the effect of one cause; see Incident.
+
+    `counts` has the number of access domains with each change. `unexamined` is the number of access domains whose
+    changes were not determined: see MAX_GROUPS.
+    """
 
     access_domains: int = 0
     unavailable: int = 0
@@ -297,7 +301,7 @@ class EffectFinder:
         return sorted(groups.values(), key=lambda group: -len(group.keys))
 
     def _changes(self, group: _Group, is_available: bool, *, is_detailed: bool) -> dict[str, list[_Change]]:
-        """By address that has an effect on this group: the lines whose clients would get it."""
+        """For each address that has an effect on this group: the changed answers of the clients that would get it."""
         pools = (self._config.pools[ref.pool] for ref in group.domain.pools)
         used = {ref.address for pool in pools for ref in pool.addresses}
         concerned = sorted(self._down & used)
@@ -310,8 +314,8 @@ class EffectFinder:
         return changes
 
     def _missing(self, group: _Group, is_available: bool) -> Iterator[tuple[set[str], _Change]]:
-        """The addresses that clients would get if all were up, each with the lines concerned and the answers before and
-        after the failure."""
+        """Each changed answer of a group, with the addresses that cause it: those that its clients would get if all
+        were up."""
         usual = choose_for_each(group.domain, group.choices, self._usual_config, self._usual_availability)
         by_choice: dict[tuple[int, int], tuple[Choice, Choice, list[str]]] = {}
         for view, current in group.choices.items():

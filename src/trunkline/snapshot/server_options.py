@@ -46,7 +46,7 @@ def server_options_of(config: Config, identity: ServerIdentity, requests: Reques
         version=(dns.version or "").encode(),
         hostname=identity.hostname.encode() if dns.hostname else b"",
         secrets=tuple(bytes.fromhex(hexadecimal) for hexadecimal in secrets if hexadecimal),
-        tcp_idle=round(dns.tcp_idle * 10),
+        tcp_idle=round(dns.tcp_idle * 10),  # in tenths of a second
         extended_errors=dns.extended_errors,
         query_log=dns.query_log or 0,
         requests=requests,
@@ -54,7 +54,7 @@ def server_options_of(config: Config, identity: ServerIdentity, requests: Reques
 
 
 def limits_of(limits: RateLimit) -> Limits:
-    """A rate of 0 means no limit."""
+    """The limits for the engine, where a rate of 0 means no limit."""
     exempt = [parse_prefix(text) for text in limits.exempt]
     return Limits(
         identical=limits.responses_per_second or 0,

@@ -45,7 +45,7 @@ class Plan:
 
     `line_of_class` has the index in `lines` of the line that each class is counted under. Without lines, all classes
     are counted under "default". A line may be a combination, such as `telecom+cn_region_xinan`: logs and metrics then
-    have the first one.
+    show its first line.
 
     `group_of_class` has the group of each class: a client subnet scope ends where the answer or the group changes.
     Without it, all classes are in one group.
@@ -125,11 +125,14 @@ class RequestKinds(IntFlag):
 class ServerOptions:
     """Settings that apply to all clients; everything is off by default. Texts have at most 255 bytes.
 
-    `nsid` is for queries with NSID (RFC 5001), `version` and `hostname` are for queries of class CHAOS (RFC 4892).
-    Empty texts are not sent. `secrets` have 16 bytes each: the current one, then previous ones whose cookies are still
-    valid. Without secrets, cookies are ignored (RFC 9018). `tcp_idle` is in tenths of a second, and sent to clients
-    that ask for it (RFC 7828); 0: not sent. `extended_errors` sends errors with a reason (RFC 8914). One query in
-    `query_log` is logged on average; 0: none. Messages that are not in `requests` are refused by the engine.
+    nsid               for queries with NSID (RFC 5001); empty: not sent
+    version, hostname  for queries of class CHAOS (RFC 4892); empty: not sent
+    secrets            cookie secrets of 16 bytes: the current one, then previous ones whose cookies are still valid;
+                       empty: cookies are ignored (RFC 9018)
+    tcp_idle           in tenths of a second, sent to clients that ask for it (RFC 7828); 0: not sent
+    extended_errors    whether errors are sent with a reason (RFC 8914)
+    query_log          one in this many queries is logged, on average; 0: none
+    requests           the messages that are passed to Python; the engine refuses the other kinds
     """
 
     nsid: bytes = b""
@@ -146,10 +149,12 @@ class ServerOptions:
 class Limits:
     """Limits for one network, a /24 or /56. The defaults are those of the engine.
 
-    `identical` and `all` are responses per second over UDP; 0: unlimited. Of the responses above a limit, one in `slip`
-    is truncated, so that the client retries over TCP; 0: all are dropped. There may be `connections` over TCP in total.
-    `query_timeout` is in seconds. `exempt` networks, each a packed address and a prefix length, have no rate limits and
-    no limit of connections per network.
+    identical, all  responses per second over UDP; 0: unlimited
+    slip            one in this many responses above a limit is truncated, so that the client retries over TCP;
+                    0: all are dropped
+    connections     TCP connections of all networks together
+    query_timeout   in seconds
+    exempt          networks (packed address, prefix length) without rate limits and without `connections_per_network`
     """
 
     identical: int = 0
@@ -168,7 +173,7 @@ MAX_STEPS = 64
 """A snapshot knows this many of the changes that led to it."""
 
 MAX_STEERED = 1000
-"""Steered names in a change that is remembered. After a larger one, snapshots are compared as a whole."""
+"""A change is remembered if it has at most this many steered names. Otherwise whole snapshots are compared."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -206,10 +211,10 @@ class Snapshot:
 @dataclass(frozen=True, slots=True)
 class Change:
     """The difference between two snapshots. `client_classes`, `server_options` and `limits` are None if unchanged.
-    `zones` are new ones, `changed_zones` keep their other names.
+    `zones` are published as a whole. `changed_zones` has only the names that differ; their other names stay.
 
-    A new line table has other client classes, so all steered names need new plans. `plan_changes` has those whose
-    answers stay the same, by name and type.
+    A new line table has other client classes, so all steered names need new plans. `plan_changes` has the new plans of
+    the names whose answers stay the same, by name and type.
     """
 
     client_classes: ClientClasses | None = None
@@ -224,7 +229,7 @@ class Change:
 
 
 NAMES_PER_CHANGE = 4
-"""If there is more than one changed name for this many names of a zone, the whole zone is published."""
+"""A zone is published as a whole if more than one in this many of its names have changed."""
 
 
 def difference(before: Snapshot, after: Snapshot) -> Change:

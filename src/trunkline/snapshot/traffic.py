@@ -20,7 +20,7 @@ from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw
 
 Lines = tuple[str, ...]
 """All lines that the queries of an access domain were counted under. A query counts under the best line that its client
-is on. Some may be combinations of lines."""
+is on. An entry may be a combination of lines."""
 
 Counts = Mapping[tuple[str, Lines], Sequence[int]]
 """The number of queries on each line, by the key of an access domain and its lines."""
@@ -97,7 +97,7 @@ def _each_endpoint_once(pools: Sequence[ChosenPool]) -> Sequence[ChosenPool]:
 
 
 def _by_choices(counts: Counts, compiled: Compiled) -> Iterable[tuple[Choices, Lines, list[int]]]:
-    """The sums of all access domains that share their choices."""
+    """The queries on each line, added up over all access domains that share their choices."""
     groups: dict[tuple[int, Lines], tuple[Choices, list[Sequence[int]]]] = {}
     for (key, lines), queries in counts.items():
         if choices := compiled.choices.get(key):
@@ -125,7 +125,7 @@ ClassesByView = dict[View, list[int]]
 
 @dataclass(frozen=True)
 class _Clients:
-    """Finds the clients behind the number of a line."""
+    """Finds the clients whose queries are counted under a line."""
 
     table: LineTable
     _known: dict[tuple[Lines, frozenset[View]], dict[str, ClassesByView]] = field(default_factory=dict)
@@ -147,9 +147,9 @@ class _Clients:
     def shares(self, choices: Choices, classes: ClassesByView) -> tuple[Iterable[Share], bool]:
         """The shares for these clients together, and whether they are the same for all of them."""
         distinct = {id(choices[view]): choices[view] for view in classes}
-        of_choice = {identity: shares(choice) for identity, choice in distinct.items()}
-        if len(set(of_choice.values())) <= 1:
-            return next(iter(of_choice.values()), ()), True
+        shares_by_choice = {identity: shares(choice) for identity, choice in distinct.items()}
+        if len(set(shares_by_choice.values())) <= 1:
+            return next(iter(shares_by_choice.values()), ()), True
         sizes = dict.fromkeys(distinct, 0)
         for view, numbers in classes.items():
             size = sum(self.table.class_sizes[number] for number in numbers)
@@ -157,5 +157,5 @@ class _Clients:
         total = sum(sizes.values())
         weighted = []
         for identity, size in sizes.items():
-            weighted += [share._replace(part=share.part * size / total) for share in of_choice[identity]]
+            weighted += [share._replace(part=share.part * size / total) for share in shares_by_choice[identity]]
         return weighted, False

@@ -20,7 +20,7 @@ def view_of(lines: Iterable[str], configured: frozenset[str]) -> View:
 
 @dataclass(frozen=True, eq=False)
 class Grouping:
-    """The parts of a plan that do not depend on health; see `Plan`. Equal ones are the same object."""
+    """The parts of a plan that do not depend on health; see `Plan`. Equal groupings are the same object."""
 
     group_of_class: tuple[int, ...]
     line_of_class: tuple[int, ...]

@@ -26,7 +26,7 @@ EXPIRE = 1_209_600  # RIPE-203
 NEGATIVE_TTL = 300  # RFC 2308 section 5
 
 SERIAL = slice(-20, -16)
-"""The serial in the data of a SOA record: the first of five numbers at its end."""
+"""The bytes of the serial in the data of a SOA record. It is the first of five 32-bit numbers at the end."""
 
 
 def compile_zone(
@@ -79,12 +79,13 @@ def _soa_of(zone: Zone, serial: int) -> RecordSet:
 
 
 def _numbered(soa: RecordSet, serial: int) -> RecordSet:
+    """The SOA record with this serial."""
     (data,) = soa.rdatas
     return replace(soa, rdatas=(data[: SERIAL.start] + serial.to_bytes(4) + data[SERIAL.stop :],))
 
 
 def _with_soa(sets: Iterable[RecordSet], soa: RecordSet) -> tuple[RecordSet, ...]:
-    """The record sets of the origin in their order, a new SOA record last."""
+    """The record sets of the origin with this SOA record, which replaces the former one or else comes last."""
     by_type = {record_set.type: record_set for record_set in sets}
     by_type[soa.type] = soa
     return tuple(by_type.values())

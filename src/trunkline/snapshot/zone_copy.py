@@ -31,6 +31,11 @@ from trunkline.steering.choose import choose, configured_lines
 QUESTION_OFFSET = 12
 """The offset of the zone's name in every message of a transfer. Names in the zone end with a pointer to it."""
 
+_COMPRESSION_POINTER = 0xC000
+"""The two bits that mark a pointer to a name (RFC 1035 section 4.1.4)."""
+
+_CLASS_IN = 1
+
 MADE_BY_SIGNING = frozenset({RdataType.DNSKEY, RdataType.CDS, RdataType.CDNSKEY})
 """Types that make no sense at the top of an unsigned zone."""
 
@@ -43,7 +48,7 @@ Weighted = TypeVar("Weighted", ChosenPool, ChosenAddress)
 
 @dataclass(frozen=True, slots=True)
 class ZoneCopy:
-    """All records of a zone as in a message whose question is the zone's name. The SOA record is not in `records`."""
+    """All records of a zone, in the wire format of a message that asks for the zone's name. `records` lacks the SOA."""
 
     soa: bytes
     records: tuple[bytes, ...]
@@ -53,7 +58,7 @@ class ZoneCopy:
 def copy_zone(zone: Zone, served: ZoneRecords, config: Config) -> ZoneCopy:
     """The copy of a zone. `served` has the records that the engine answers with."""
     names = {name: {record_set.type: record_set for record_set in sets} for name, sets in served.names.items()}
-    for name, record_set in _of_access_domains(zone, config):
+    for name, record_set in _access_domain_records(zone, config):
         if record_set.type != RdataType.CNAME:
             names.setdefault(name, {})[record_set.type] = record_set
         elif name != served.origin:  # the apex can have no CNAME
@@ -71,14 +76,14 @@ def copy_zone(zone: Zone, served: ZoneRecords, config: Config) -> ZoneCopy:
 
 
 def _wire_records(name: bytes, record_set: RecordSet, zone: ZoneRecords) -> Iterator[bytes]:
-    owner = name[: len(name) - len(zone.origin)] + (0xC000 | QUESTION_OFFSET).to_bytes(2)
+    owner = name[: len(name) - len(zone.origin)] + (_COMPRESSION_POINTER | QUESTION_OFFSET).to_bytes(2)
     for rdata in record_set.rdatas:
-        yield owner + struct.pack("!HHIH", record_set.type, 1, record_set.ttl, len(rdata)) + rdata
+        yield owner + struct.pack("!HHIH", record_set.type, _CLASS_IN, record_set.ttl, len(rdata)) + rdata
 
 
-def _of_access_domains(zone: Zone, config: Config) -> Iterator[tuple[bytes, RecordSet]]:
+def _access_domain_records(zone: Zone, config: Config) -> Iterator[tuple[bytes, RecordSet]]:
     """The record sets of all access domains in the zone. CNAME sets come last, because they replace all other records
-    of their name. If both types of a name give a CNAME, that for A comes last."""
+    of their name. If both A and AAAA give a CNAME for a name, the CNAME for A comes last."""
     domains = [domain for domain in config.access_domains.values() if domain.enabled and _is_in(domain, zone, config)]
     domains.sort(key=lambda domain: domain.key, reverse=True)
     stateless = _without_state(config)
@@ -109,7 +114,7 @@ def _without_state(config: Config) -> Config:
 
 
 def _all_up(domains: Iterable[AccessDomain], config: Config) -> Availability:
-    """The status of their pools and addresses without any health check."""
+    """The status of the pools and addresses of these access domains, without any health check."""
     pools = {ref.pool: config.pools[ref.pool] for domain in domains for ref in domain.pools}
     names = {ref.address for pool in pools.values() for ref in pool.addresses}
     addresses = {name: address_status(config.addresses[name], config, {}) for name in names}
@@ -117,7 +122,7 @@ def _all_up(domains: Iterable[AccessDomain], config: Config) -> Availability:
 
 
 def _record_set(domain: AccessDomain, choice: Choice) -> RecordSet | None:
-    """All records that a query may get. Of several domain names only the first or heaviest: a name has one CNAME."""
+    """All records that a query may get. A name has only one CNAME, so the first or heaviest domain name is used."""
     if choice.draw is Draw.FAIL:
         return None
     pool = _heaviest(choice.pools) if choice.draw is Draw.WEIGHT else choice.pools[0]
