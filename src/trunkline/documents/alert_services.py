@@ -22,12 +22,12 @@ VISIBLE_TOKEN_LENGTH = 4
 """Characters of a token that are shown, so that two robots can be distinguished."""
 
 MIN_TOKEN_LENGTH = 16
-"""Nothing is shown of shorter tokens."""
+"""No characters of a shorter token are shown."""
 
 
 @dataclass(frozen=True, slots=True)
 class Chat:
-    """A chat service whose robots have a webhook: the beginning of its URL, and the form of the token after it."""
+    """A chat service whose robots have a webhook. Its URL is `begins`, followed by a token that matches `token`."""
 
     name: str
     begins: str
@@ -51,7 +51,7 @@ CHATS: Mapping[str, Chat] = {
 
 @dataclass(frozen=True, slots=True)
 class MailServer:
-    """Where e-mail is sent through. `server` can have a port. With a password, the connection uses TLS."""
+    """The SMTP server for e-mail. `server` can have a port. With a password, the connection uses TLS."""
 
     server: str
     user: str = ""
@@ -59,7 +59,8 @@ class MailServer:
 
 
 def service_of(typed: str) -> str:
-    """The scheme for a URL or an e-mail address, in its usual form (`json` also for `jsons`); empty for other text."""
+    """The Apprise scheme for a URL or an e-mail address, without the s for TLS (`json` also for `jsons`). Empty for
+    other text."""
     url = _split(typed.strip())
     if url.scheme in ("http", "https") and url.hostname:
         return next((scheme for scheme, chat in CHATS.items() if chat.host == url.hostname), WEBHOOK)
@@ -114,7 +115,7 @@ def mail_url(recipients: str, through: MailServer) -> str:
 
 
 def describe(stored: str) -> tuple[str, str]:
-    """The service of a stored channel, as `service_of` returns it, and its URL as the service shows it, without
+    """Returns the service of a stored channel (see `service_of`), and its URL as the service shows it, without
     secrets."""
     url = _split(stored)
     service = service_of(stored)

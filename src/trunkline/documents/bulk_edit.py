@@ -49,7 +49,8 @@ def edited(domains: Iterable[AccessDomain], edit: BulkEdit) -> Iterator[AccessDo
 
 
 def _replaced(settings: SharedSettings, pool: PoolReplacement) -> tuple[PoolReference, ...]:
-    """If the list has the new pool already, both references become one, at the position of the first."""
+    """The references after the replacement. If the list already has the new pool, the references to both pools are
+    joined, at the position of the first."""
     if pool.new is None or pool.old not in settings.pool_names:
         return tuple(ref for ref in settings.pools if ref.pool != pool.old)
     affected = [ref for ref in settings.pools if ref.pool in (pool.old, pool.new)]

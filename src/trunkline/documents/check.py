@@ -60,8 +60,8 @@ _PLAIN_DOMAIN_NAME = re.compile(r"(?:\*\.)?[a-z0-9_.-]*[a-z]")
 def check(config: Config, known_lines: Container[str], changed: Iterable[Key] | None = None) -> list[Problem]:
     """Every problem between the documents of a config. `known_lines` are the codes of the built-in lines.
 
-    With `changed`, only documents that these can have affected are checked. The location of a problem is "kind key",
-    because the file that a document came from is not known here.
+    With `changed`, only the documents that these changes can affect are checked. The source of a problem is "kind key",
+    because the file that a document came from is not known at this point.
     """
     problems: list[Problem] = []
     once_per_settings = OncePerSettings()
@@ -90,7 +90,7 @@ def refused_names(documents: Iterable[Document], before: Mapping[tuple[str, str]
 
 
 def _has_plain_name(document: Document) -> bool:
-    """A quick test that most names pass. These names have no problems."""
+    """A quick test that most names pass. A name that passes has no problems."""
     name = document.name
     if document.kind in ("access_domain", "zone"):
         return _PLAIN_DOMAIN_NAME.fullmatch(name) is not None
@@ -290,7 +290,8 @@ def _affected(config: Config, changed: Iterable[Key] | None) -> Iterable[Documen
 
 
 def _neighbours(document: Document) -> Iterator[Key]:
-    """The documents that a document refers to, which may now exceed a limit, and access domains of the same name."""
+    """The documents that a document refers to, because they may now exceed a limit. For an access domain also the
+    others with the same name."""
     match document:
         case Address():
             yield from ((Monitor.kind, ref.monitor) for ref in document.monitors)

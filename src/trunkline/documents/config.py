@@ -37,7 +37,7 @@ MAX_STEPS = 64
 """A config knows this many of the changes that led to it."""
 
 MAX_INSERTED = 100
-"""After more changes at once, sorting all keys again is faster than inserting each."""
+"""After more changes than this at once, sorting all keys again is faster than inserting each key."""
 
 _NOTHING: Mapping[str, Document] = MappingProxyType({})
 
@@ -51,13 +51,13 @@ _WITH_DEPENDENTS = (
     Address.kind,
     Pool.kind,
 )
-"""The kinds that others depend on, each before those that depend on it."""
+"""The kinds that other kinds depend on. Each kind comes before the kinds that depend on it."""
 
 
 class _Step(NamedTuple):
     """One change: the identity of the config that it was applied to, and the documents that it wrote or deleted.
 
-    The keys keep the order of the change, which is that in memory. Very many are read much faster in this order.
+    The keys keep the order of the change, which is their order in memory. Very many keys are read much faster that way.
     """
 
     base: object
@@ -65,7 +65,7 @@ class _Step(NamedTuple):
 
 
 def _of_kind(model: type[D]) -> cached_property[Mapping[str, D]]:
-    """The documents of a kind by key. If two configs return the same mapping object, none of them differs."""
+    """The documents of a kind by key. If two configs return the same mapping object, all these documents are equal."""
     return cached_property(lambda config: cast(Mapping[str, D], config._index.kinds.get(model.kind, _NOTHING)))
 
 
@@ -147,7 +147,7 @@ class Config:
 
     @cached_property
     def _sorted(self) -> dict[str, Sequence[str]]:
-        """The sorted keys of each kind that someone has asked for."""
+        """The sorted keys of each kind for which `sorted_keys` was called."""
         return {}
 
     @cached_property
@@ -180,12 +180,12 @@ class Config:
     node_schemas = _of_kind(node_documents.NodeSchema)
     """What the release of each node can read, by location."""
     active_members = _of_kind(node_documents.ActiveMember)
-    """The members that answer now, of lists whose policy does not return to an earlier member when it recovers. By the
-    owner of the list: `access_domain gtm.example.com/A`, or `pool Global`."""
+    """The member that answers now, for each list that does not return to an earlier member when that recovers. The key
+    is the owner of the list: `access_domain gtm.example.com/A`, or `pool Global`."""
     rankings = _of_kind(node_documents.Ranking)
     """The order of the members of lists with the policy `fastest`, by the owner of the list."""
     found_lines = _of_kind(node_documents.FoundLines)
-    """The lines of the addresses of locations, by location."""
+    """For each location, the lines of the IP address that it reports from."""
     last_good = _of_kind(node_documents.LastGood)
     """The addresses that were available last, by the access domain's key."""
     zone_keys = _of_kind(ZoneKeys)
@@ -235,8 +235,8 @@ class Config:
 
     @property
     def brake_release_revision(self) -> int:
-        """The revision at which an operator last released the brake, the limit on how many answers may change at once;
-        0: never."""
+        """The revision at which an operator last released the brake; 0 if that never happened. The brake limits how
+        many answers may change at once."""
         return self.revisions.get((node_documents.BrakeRelease.kind, "brake"), 0)
 
     @property
@@ -323,7 +323,7 @@ def _sorted_after(before: Config, changed: Collection[Key], after: Config) -> di
 
 
 def differences(before: Config, after: Config, kinds: Collection[str] | None = None) -> set[Key]:
-    """The documents that were written or removed between two configs; with `kinds` only those.
+    """The documents that were written or removed between two configs; with `kinds`, only documents of these kinds.
 
     If `after` was derived from `before` in a few steps, only documents in these steps are compared.
     """

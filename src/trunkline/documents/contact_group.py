@@ -70,7 +70,7 @@ class Channel(Part):
     events: tuple[Event, ...] = Field((), description="the only events that it receives; default: all")
 
     def wants(self, event: Event, severity: Severity) -> bool:
-        """Whether it receives such an alert of its group."""
+        """Whether this channel receives an alert of its group with this event and severity."""
         return self.severity in (severity, Severity.WARNING) and (not self.events or event in self.events)
 
     @model_validator(mode="after")

@@ -17,7 +17,7 @@ MAX_COPIED_SIZE = 1000
 """Copying a dictionary of up to this size takes about 10 microseconds."""
 
 ENTRIES_PER_CHANGE = 16
-"""If there is more than one change for this many entries, all entries are copied into a new dictionary."""
+"""If more than one in this many entries has changed, all entries are copied into a new dictionary."""
 
 
 class _Mark(Enum):
@@ -26,10 +26,11 @@ class _Mark(Enum):
 
 
 def with_changes(before: Mapping[K, V], put: Mapping[K, V], removed: Iterable[K] = ()) -> Mapping[K, V]:
-    """A copy with some entries added or replaced, and others removed, which may be missing. No key may be in both.
+    """A copy with the entries of `put` added or replaced, and the keys in `removed` deleted if they exist. No key may
+    be in both.
 
-    Returns `before` itself if nothing is to be changed. Neither it nor `put` may be modified afterwards. The order is
-    that of a dictionary, except that a key that is removed and added again may be back in its earlier place.
+    Returns `before` itself if nothing is to be changed. Neither `before` nor `put` may be modified afterwards. Keys are
+    ordered as in a dictionary, except that a key that is removed and added again may return to its earlier position.
     """
     deleted = {key for key in removed if key in before}
     if not (put or deleted):

@@ -6,8 +6,8 @@ from collections.abc import Callable, Iterable
 
 
 class Cycles:
-    """The strongly connected components of a graph (Tarjan's algorithm). Only the part that questions reach is read,
-    and each name once. `successors` returns the names that a name leads to directly."""
+    """The strongly connected components of a graph (Tarjan's algorithm). The graph is read only as far as calls of
+    `leads_back` need it, and each name once. `successors` returns the names that a name leads to directly."""
 
     def __init__(self, successors: Callable[[str], Iterable[str]]) -> None:
         self._successors = successors
@@ -25,7 +25,7 @@ class Cycles:
     def _search(self, start: str) -> None:
         """Depth first, without recursion: a chain can be longer than Python's stack."""
         self._number[start] = len(self._number)
-        lowest = {start: self._number[start]}  # the earliest unfinished name that each one leads to
+        lowest = {start: self._number[start]}  # for each name, the earliest unfinished name that it leads to
         unfinished = [start]
         path = [(start, iter(self._successors(start)))]
         while path:

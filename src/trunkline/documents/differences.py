@@ -1,7 +1,7 @@
 """The differences between two versions of a document, field by field, and as text: `ttl 60 → 30`.
 
 Members of lists are identified by name: the weight of the pool North in an access domain is `pools.North.weight`.
-For secrets it only says that they changed.
+Of a secret, only the fact that it changed is shown.
 """
 
 from __future__ import annotations
@@ -35,11 +35,11 @@ class FieldChange:
 
 def field_changes(before: Document, after: Document) -> tuple[FieldChange, ...]:
     """Every field that differs, in the order of the document's fields. In a zone each record set counts as a field."""
-    return tuple(_of_parts("", before, after))
+    return tuple(_part_changes("", before, after))
 
 
 def body_changes(kind: str, before: Mapping[str, Any] | None, after: Mapping[str, Any] | None) -> list[FieldChange]:
-    """The differences between two bodies as the API returns them; None is no document.
+    """The differences between two bodies as the API returns them. A body is None if the document does not exist.
 
     Bodies of another version that cannot be parsed are compared by their top-level fields.
     """
@@ -110,7 +110,7 @@ def _entries(before: Sequence[Any], after: Sequence[Any]) -> str:
     return "; ".join(parts) or "order changed"
 
 
-def _of_parts(prefix: str, before: Part, after: Part) -> Iterator[FieldChange]:
+def _part_changes(prefix: str, before: Part, after: Part) -> Iterator[FieldChange]:
     fields = {**type(before).model_fields, **type(after).model_fields}
     for name in [name for name, field in fields.items() if not field.exclude]:
         old = getattr(before, name, None)
@@ -118,18 +118,18 @@ def _of_parts(prefix: str, before: Part, after: Part) -> Iterator[FieldChange]:
         if old == new:
             continue
         if name in RECORD_FIELDS and isinstance(before, Zone) and isinstance(after, Zone):
-            yield from _of_records(before, after, name)
+            yield from _record_changes(before, after, name)
         elif name in ("url", "secret"):
             yield FieldChange(f"{prefix}{name}", HIDDEN if old else None, HIDDEN if new else None)
         else:
-            yield from _of_values(f"{prefix}{name}", old, new)
+            yield from _value_changes(f"{prefix}{name}", old, new)
 
 
-def _of_values(field: str, old: Any, new: Any) -> Iterator[FieldChange]:
+def _value_changes(field: str, old: Any, new: Any) -> Iterator[FieldChange]:
     if isinstance(old, Part) and isinstance(new, Part):
-        yield from _of_parts(f"{field}.", old, new)
+        yield from _part_changes(f"{field}.", old, new)
     elif isinstance(old, tuple) and isinstance(new, tuple) and isinstance((old or new)[0], Part):
-        yield from _of_members(field, old, new)
+        yield from _member_changes(field, old, new)
     elif isinstance(old, Mapping) and isinstance(new, Mapping):
         for name in {**old, **new}:
             if old.get(name) != new.get(name):
@@ -146,8 +146,9 @@ def _shown_header(name: str, headers: Mapping[str, str]) -> str | None:
     return HIDDEN if value and is_secret_header(name) else value
 
 
-def _of_members(field: str, old: Sequence[Part], new: Sequence[Part]) -> Iterator[FieldChange]:
-    """Leaves out serials that only repeat the position in the list, unless the order of remaining members changes."""
+def _member_changes(field: str, old: Sequence[Part], new: Sequence[Part]) -> Iterator[FieldChange]:
+    """The changes in a list. Serials that only repeat the position are left out, unless the members that are in both
+    lists have another order."""
     before = _by_name(old)
     after = _by_name(new)
     same_order = [name for name in before if name in after] == [name for name in after if name in before]
@@ -158,13 +159,13 @@ def _of_members(field: str, old: Sequence[Part], new: Sequence[Part]) -> Iterato
         if old_member is None or new_member is None:
             yield FieldChange(f"{field}.{name}", _body(old_member, len(old)), _body(new_member, len(new)))
         elif ignores_serials:
-            yield from _of_parts(f"{field}.{name}.", _without_serial(old_member), _without_serial(new_member))
+            yield from _part_changes(f"{field}.{name}.", _without_serial(old_member), _without_serial(new_member))
         else:
-            yield from _of_parts(f"{field}.{name}.", old_member, new_member)
+            yield from _part_changes(f"{field}.{name}.", old_member, new_member)
 
 
 def _by_name(members: Iterable[Part]) -> dict[str, Part]:
-    """Members by name; a second one with the same name is "web 2"."""
+    """Members by name. A repeated name gets its position appended, as in "web 2"."""
     by_name: dict[str, Part] = {}
     for serial, member in enumerate(members, start=1):
         name = _name_of(member) or str(serial)
@@ -197,7 +198,7 @@ def _body(member: Part | None, last: int) -> Any:
     return {name: value for name, value in body.items() if name not in NAMES and (name, value) != ("serial", last)}
 
 
-def _of_records(before: Zone, after: Zone, field: str) -> Iterator[FieldChange]:
+def _record_changes(before: Zone, after: Zone, field: str) -> Iterator[FieldChange]:
     sides = getattr(before, field), getattr(after, field)
     removed, added = changed_records(*sides) if before.ttl == after.ttl else sides
     old = _record_sets(before, removed)
@@ -214,8 +215,8 @@ def _of_records(before: Zone, after: Zone, field: str) -> Iterator[FieldChange]:
 
 
 def _record_sets(zone: Zone, records: Iterable[RecordSet]) -> dict[str, tuple[int | None, list[str]]]:
-    """TTL and data by "www.example.com A". The zone's default TTL is None, because the field `ttl` shows its
-    changes."""
+    """TTL and data by name and type, such as "www.example.com A". The TTL is None if it is the zone's default, because
+    a change of the default is shown in the field `ttl`."""
     sets: dict[str, tuple[int | None, list[str]]] = {}
     for record_set in records:
         name = f"{_absolute(record_set, zone)} {record_set.type.upper()}"

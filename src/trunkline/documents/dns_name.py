@@ -27,7 +27,7 @@ MAX_NAME_LENGTH = 253
 """Characters, in the ASCII form (RFC 1035 section 2.3.4)."""
 
 _NORMALIZED = re.compile(r"[a-z0-9_*-]{1,63}(?:\.[a-z0-9_*-]{1,63})*")
-"""Most names: in normalized form already, without escapes. If they are not too long, they need no parser."""
+"""Matches most names: they are already normalized and have no escapes. Unless too long, they need no parser."""
 
 
 def normalize_name(text: str) -> str:
@@ -43,14 +43,14 @@ def normalize_name(text: str) -> str:
 
 
 def refuse_typographic_quotes(text: str) -> None:
-    """Raises ValueError if a name has such quotes, which word processors put around it in place of straight ones. They
-    would become part of its ASCII form."""
+    """Raises ValueError if a name has typographic quotes, which word processors insert in place of straight ones. They
+    would become part of the name's ASCII form."""
     if not text.isascii() and TYPOGRAPHIC_QUOTES.search(text):
         raise ValueError(Reason("not_a_domain_name", given=_short(text), cause=Reason("typographic_quotes")))
 
 
 def is_normalized(text: str) -> bool:
-    """Whether a name needs no parser. Some names in normalized form do, because they have escapes."""
+    """Whether a name is normalized and needs no parser. False for a name with escapes, even if it is normalized."""
     return len(text) <= MAX_NAME_LENGTH and _NORMALIZED.fullmatch(text) is not None
 
 
@@ -104,7 +104,7 @@ def to_wire(name: dns.name.Name) -> bytes:
 
 
 _LENGTHS = tuple(bytes([length]) for length in range(64))
-"""The byte before each label."""
+"""The length byte before a label, by the label's length."""
 
 
 def text_to_wire(text: str) -> bytes:
@@ -121,7 +121,7 @@ def with_parents(text: str) -> list[str]:
 
 
 def normalize_hosted_name(text: str) -> str:
-    """The normalized form of a name to be served: not the root (which "" and "@" would be too), and without spaces."""
+    """The normalized form of a name to be served. It must have no spaces, and must not be the root ("", "@" or ".")."""
     if is_normalized(text):
         return text
     if text in ("", "@", ".") or any(letter.isspace() for letter in text):

@@ -26,7 +26,7 @@ REASONS_OF_PATTERNS: Mapping[str, str] = {
     HEADER_VALUE: "not_one_line_of_ascii",
     PATH: "invalid_path",
 }
-"""The code of the reason why a text does not match."""
+"""For each pattern, the code of the reason for a text that does not match it."""
 
 Name = Annotated[str, StringConstraints(min_length=1, max_length=128, pattern=NAME)]
 """A document's name: any script, spaces allowed inside, no slash, because it is part of URLs."""
@@ -183,8 +183,8 @@ def _layout(model: type[Part]) -> _Layout:
 
 
 def _dictionary_with_shared_keys(keys: Collection[str]) -> dict[str, Any]:
-    """Python shares keys only among the attributes of instances of one class. It reserves room for further attributes
-    until about 30 instances exist, so the last of many is the smallest."""
+    """A dictionary whose copies share their keys. Python shares keys only among the attributes of instances of one
+    class. It reserves room for further attributes until about 30 instances exist, so the last of 33 is the smallest."""
     plain_class = type("Fields", (), {})
     for _ in range(33):
         instance = plain_class()

@@ -17,13 +17,13 @@ EndpointType = Literal["IPv4", "IPv6", "domain"]
 BROADCAST = IPv4Address("255.255.255.255")
 
 _HOST = re.compile(r"[a-z0-9_-]+(\.[a-z0-9_-]+)+")
-"""Host names (RFC 1123 section 2.1), and those with _, which are in use too."""
+"""Host names (RFC 1123 section 2.1). Underscores are allowed too, because they are in use."""
 
 _OCTET = r"(?:25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])"
 _UNICAST_IPV4 = re.compile(rf"(?:22[0-3]|2[01][0-9]|1[0-9][0-9]|[1-9][0-9]?)(?:\.{_OCTET}){{3}}")
 """1.0.0.0 to 223.255.255.255 in normalized form. Most endpoints match, and `ipaddress` takes ten times as long."""
 
-_WITH_MORE = re.compile(r"://|:\d+$|/$")
+_LOOKS_LIKE_URL = re.compile(r"://|:\d+$|/$")
 _PREFIX = re.compile(r"^[0-9.]+/")
 
 
@@ -49,7 +49,8 @@ def endpoint_type(endpoint: str) -> EndpointType:
 
 
 def _normal_host(text: str) -> str:
-    """Two labels or more, of which the last is not a number (RFC 3696 section 2): 192.0.2.01 is a mistyped address.
+    """A normalized host name. It needs two labels or more, and the last must not be a number (RFC 3696 section 2):
+    192.0.2.01 is a mistyped address.
 
     The check needs the normalized form, because escapes and characters of other scripts can hide digits.
     """
@@ -67,7 +68,7 @@ def _suggestion(text: str, name: str) -> str:
     """The address or host inside a URL or before a port. Ports belong to monitors."""
     if address := embedded_address(text):
         return "" if _PREFIX.search(text) else str(address)
-    host = host_in_url(name) if _WITH_MORE.search(name) else ""
+    host = host_in_url(name) if _LOOKS_LIKE_URL.search(name) else ""
     return host if _HOST.fullmatch(host) else ""
 
 

@@ -55,7 +55,7 @@ def missing(
 
 
 def duplicate_members(field: str, noun: str, members: Sequence[tuple[str, int | None]]) -> FieldProblems:
-    """Members of a list that occur twice: each is the name of a document, with a port if it has one."""
+    """A problem for each repeated member of a list. A member is the name of a document, with a port if it has one."""
     seen: set[tuple[str, int | None]] = set()
     for index, member in enumerate(members):
         if member in seen:

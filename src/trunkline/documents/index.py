@@ -26,14 +26,14 @@ _TARGETS: Mapping[str, tuple[str, Callable[[Any], Collection[str]]]] = {
     Monitor.kind: (Location.kind, lambda monitor: monitor.places),
     Address.kind: (Monitor.kind, lambda address: tuple([ref.monitor for ref in address.monitors])),
 }
-"""By kind: the kind that it refers to, and the names in its references."""
+"""For each kind: the kind that it refers to, and a function that returns the names in a document's references."""
 
 REFERRER: Mapping[str, str] = {target: kind for kind, (target, _) in _TARGETS.items()}
 """By kind: the kind of documents that refer to it."""
 
 
 def names_by_kind(keys: Iterable[Key]) -> dict[str, set[str]]:
-    """The second parts of the keys, by kind."""
+    """The names in these (kind, name) keys, by kind."""
     names: defaultdict[str, set[str]] = defaultdict(set)
     for kind, name in keys:
         names[kind].add(name)

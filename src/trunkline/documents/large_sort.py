@@ -15,7 +15,7 @@ STEP_SIZE = 4096
 
 
 def sorted_in_steps(values: Iterable[T]) -> list[T]:
-    """Sorts like sorted(), but parts of the list first. The sorted parts are then merged quickly."""
+    """Gives the same result as sorted(). It sorts parts of the list first, which the final sort then merges quickly."""
     ordered = list(values)
     for start in range(0, len(ordered), STEP_SIZE):
         ordered[start : start + STEP_SIZE] = sorted(ordered[start : start + STEP_SIZE])

@@ -20,11 +20,12 @@ _MAX_CHINESE_LENGTH = 50
 """No Chinese name has so many characters."""
 
 _FORMER_NAMES = {"everyone else": "default"}
-"""Files may still have them."""
+"""Former names of lines, which files may still have."""
 
 
 def code_of_line(text: str) -> str:
-    """The code for a line's name, with its words in any order, or a code in lower case; other text is unchanged."""
+    """The code for a line's name, whose words may be in any order. A code is returned in lower case, and other text
+    unchanged."""
     if text.isascii() and text.islower() and " " not in text:
         return text
     known = _codes()

@@ -35,8 +35,8 @@ class Maintenance(Document):
         return self
 
     def drain(self, present: Override | None, now: float) -> Override | None:
-        """The override that begins now. None if the maintenance is over, or the `present` override keeps the address
-        out for longer: the end of the maintenance must not bring back a server that is out for another reason."""
+        """The override that begins now. None if the maintenance is over, or if the `present` override keeps the address
+        out for longer. The end of the maintenance must not bring back a server that is out for another reason."""
         ends = min(self.ends.timestamp(), LAST_SECOND)
         if ends <= now:
             return None

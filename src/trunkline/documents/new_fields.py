@@ -17,7 +17,7 @@ from pydantic import BaseModel
 
 
 def omit_new_defaults(model: type[BaseModel]) -> None:
-    """Applies the rule to the fields of a model whose serializer is not built yet."""
+    """Makes a model leave out its new fields while they have their defaults. Its serializer must not be built yet."""
     fields_by_class = _always_serialized()
     established = {name for base in model.__mro__ for name in fields_by_class.get(base.__name__, ())}
     for name, field in model.model_fields.items():

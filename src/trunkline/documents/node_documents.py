@@ -1,4 +1,4 @@
-"""Documents that nodes write, so that all of them agree. Files with documents have no section for them."""
+"""Documents that nodes write, so that all nodes agree. Configuration files have no section for these documents."""
 
 from __future__ import annotations
 
@@ -174,7 +174,7 @@ class SerialSkip(Document):
     term: int = Field(0, ge=0, description="the term of the last promotion that this takes into account")
 
     def raised(self, term: int = 0) -> SerialSkip:
-        """A higher skip, for when writes may have been lost. `term` is that of the promotion that lost them, if any."""
+        """A higher skip, for when writes may have been lost. If a promotion lost them, `term` is its term."""
         return SerialSkip(skipped=self.skipped + STEP, term=term or self.term)
 
 

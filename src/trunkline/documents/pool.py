@@ -1,4 +1,4 @@
-"""Addresses of servers, the pools that group them, and overrides: operators that set the state of an address."""
+"""Addresses of servers, the pools that group them, and overrides, with which operators set the state of an address."""
 
 from __future__ import annotations
 

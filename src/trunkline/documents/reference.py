@@ -25,7 +25,7 @@ class Reference(Part):
 
 
 def _remove_default(schema: dict[str, Any]) -> None:
-    """0 means that no serial is given; it is not a valid serial."""
+    """Removes the default 0 from the schema. It means that no serial is given, and is not a valid serial."""
     schema.pop("default")
 
 

@@ -67,7 +67,7 @@ def _updated_referrers(config: Config, kind: str, old: str, new: str) -> Iterato
 
 
 def _replaced(value: Any, path: str, old: str, new: str) -> Any:
-    """The value with the new name in place of the old one at the path, in every member of the lists on the way."""
+    """The value with `old` replaced with `new` at the dotted `path`. The path continues in each member of a list."""
     if isinstance(value, tuple):
         return tuple([_replaced(member, path, old, new) for member in value])
     if not path:
@@ -79,7 +79,7 @@ def _replaced(value: Any, path: str, old: str, new: str) -> Any:
 
 
 def _state_of_list(state: Document, kind: str, old: str, new: str) -> Document:
-    """The active member or the ranking of a list, if a member or the owner of the list is renamed."""
+    """The active member or the ranking of a list, updated if a member or the owner of that list is renamed."""
     owner_kind = {Address.kind: Pool.kind, Pool.kind: AccessDomain.kind}.get(kind)
     if owner_kind and state.name.startswith(f"{owner_kind} "):
         paths = ["orders.members", "orders.active"] if isinstance(state, Ranking) else ["member"]

@@ -77,13 +77,14 @@ def _with_secrets(zone: Zone, secret_of: Callable[[TsigKey], str]) -> Zone:
 
 
 def body_without_secrets(kind: str, body: Mapping[str, Any]) -> Mapping[str, Any]:
-    """The stored body of a monitor or zone with placeholders for its secrets. It may be of another release. Bodies of
-    contact groups stay as they are, because only operators read them."""
+    """The stored body of a monitor or zone, with placeholders for its secrets. The body may be from another release.
+    Bodies of contact groups stay as they are, because only operators read them."""
     return {name: hidden_field(name, value) for name, value in body.items()} if kind in _WITH_SECRETS else body
 
 
 def with_stored_secrets(documents: Iterable[Document], stored: Config) -> list[Document]:
-    """The documents with the stored secrets in place of placeholders; raises DocumentError for those without one."""
+    """The documents with the stored secrets in place of placeholders. Raises DocumentError for each placeholder that
+    has no stored secret."""
     restored_documents = []
     problems = []
     for document in documents:

@@ -28,7 +28,7 @@ def is_staged(kind: str) -> bool:
 
 
 def staged_changes(before: Config, after: Config) -> set[Key]:
-    """The documents with other content whose changes wait."""
+    """The documents whose content differs between two configs, and whose kind is staged."""
     written = {(kind, name) for kind, name in differences(before, after) if is_staged(kind)}
     return {key for key in written if before.documents.get(key) != after.documents.get(key)}
 
@@ -45,11 +45,12 @@ def with_urgent_changes(answered: Config, newest: Config) -> Config:
 
 
 def delayed(keys: Collection[Key], answered: Config, newest: Config) -> set[Key]:
-    """Which of these documents wait because of others, although their kind does not.
+    """The documents among `keys` that must wait for a staged change, although their own kind is not staged.
 
-    If a waiting change deletes an address, as a rename does, its override stays in effect until then. Nodes determine
-    active members and last good addresses from other documents: while these differ between nodes, each node would
-    overwrite what another one has written. The serial of a zone increases together with its records.
+    - If a waiting change deletes an address, as a rename does, the override of that address stays in effect until then.
+    - Nodes determine active members and last good addresses from other documents. While those documents differ between
+      nodes, each node would overwrite what another has written.
+    - The serial of a zone increases together with its records.
     """
     if not keys:
         return set()

@@ -28,7 +28,7 @@ from trunkline.reasons.reason import Reason
 
 
 def warn(config: Config, changed: Iterable[Key] | None = None) -> list[Problem]:
-    """All warnings about a valid config; with `changed`, only those that these documents can have caused."""
+    """All warnings about a valid config; with `changed`, only the warnings that these documents can have caused."""
     once = OncePerSettings()
     hosts = HostWarnings(config)
     warnings = []
@@ -163,7 +163,7 @@ def _warnings_of_other_records(domain: AccessDomain, zone: Zone, config: Config)
 
 
 def _warnings_of_shared_alias(domain: AccessDomain, zone: Zone, config: Config) -> FieldProblems:
-    """A CNAME that only a share of the queries gets does not answer the other type of address."""
+    """Warns if only a share of the queries gets a CNAME: it then does not answer for the other address type."""
     pools = (config.pools[ref.pool] for ref in domain.pools)
     pool_types = {pool.type for pool in pools if pool.enabled}
     if len(pool_types) < 2 or not find_policy(domain.policy).by_weight:

@@ -26,8 +26,8 @@ def words_of(text: str) -> list[str]:
 
 
 def has_word(text: str, word: str) -> bool:
-    """Whether a text in lower case contains the word. Chinese has no spaces, so there it may be two words: 中国电信广东
-    has 广东电信."""
+    """Whether a text in lower case contains the word. Chinese has no spaces, so a Chinese word may also match as two
+    separate parts: 中国电信广东 has 广东电信."""
     if word in text:
         return True
     return not word.isascii() and any(word[:cut] in text and word[cut:] in text for cut in range(2, len(word)))

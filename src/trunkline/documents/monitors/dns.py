@@ -22,7 +22,7 @@ from trunkline.documents.zones import record_data
 from trunkline.reasons.reason import Reason, text
 
 UDP_SIZE = 1232
-"""Bytes of a response that pass nearly every network without fragmentation."""
+"""The largest response, in bytes, that passes nearly every network without fragmentation."""
 
 
 def _normalize_name(value: str) -> str:

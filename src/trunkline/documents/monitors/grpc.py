@@ -22,6 +22,8 @@ SERVING = 1
 _HEADER_SIZE = 5
 """Bytes before a message: a compression flag, and the length in four bytes."""
 
+_NOT_COMPRESSED = b"\0"
+
 _FIELD_1_STRING = b"\x0a"
 _FIELD_1_NUMBER = b"\x08"
 """The Protocol Buffers tags of field 1, as a string and as a varint."""
@@ -62,7 +64,7 @@ class GrpcMonitor(PortMonitor):
             method="POST",
             host=self.host,
             headers=HEADERS,
-            body=b"\0" + len(message).to_bytes(4) + message,
+            body=_NOT_COMPRESSED + len(message).to_bytes(4) + message,
             read=1024,
             tls=TlsOptions(verify=self.verify) if self.tls else None,
             http2=True,
@@ -104,7 +106,7 @@ def _varint(number: int) -> bytes:
 
 
 def _state(body: bytes) -> int:
-    """Field 1 of HealthCheckResponse, which is omitted if it is 0; -1 for any other message."""
+    """The serving state: field 1 of HealthCheckResponse, which is omitted if it is 0. -1 for any other message."""
     length = int.from_bytes(body[1:_HEADER_SIZE])
     message = body[_HEADER_SIZE : _HEADER_SIZE + length]
     if len(body) < _HEADER_SIZE or len(message) != length:

@@ -44,7 +44,7 @@ def normal_host_name(name: str) -> str:
 
 
 def host_problems(host: str | None) -> FieldProblems:
-    """The problem of an invalid host name."""
+    """Yields a problem if the host name is invalid."""
     if not host:
         return
     name, _ = _split(host)

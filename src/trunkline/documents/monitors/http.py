@@ -27,8 +27,8 @@ DECODED = ("", "identity", "gzip", "x-gzip", "deflate")
 DAY = 86_400
 
 HEADER_VARIABLES = "TRUNKLINE_HEADER_"
-"""How the names of environment variables for headers begin. Operators write monitors, and must not be able to send the
-other variables of a node to a server of their choice."""
+"""The prefix of the environment variables that headers may use. Operators write monitors, and must not be able to send
+a node's other variables to a server of their choice."""
 
 _VARIABLE = re.compile(HEADER_VARIABLES + "[A-Za-z0-9_]+")
 _TOKEN = re.compile(r"[!#$%&'*+.^_`|~0-9A-Za-z-]+")

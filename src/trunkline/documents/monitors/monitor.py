@@ -82,8 +82,8 @@ class Monitor(Document):
     def problems(self) -> FieldProblems:
         """Problems that are refused in new and changed monitors only.
 
-        Documents in the store must stay readable. So a rule that earlier versions did not have belongs here, and not
-        into the validation of a field, which also applies to stored documents.
+        Documents in the store must stay readable. So a rule that earlier versions did not have belongs in this method,
+        not in the validation of a field, which also applies to stored documents.
         """
         return iter(())
 

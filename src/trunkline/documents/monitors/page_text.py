@@ -11,7 +11,8 @@ from html.entities import codepoint2name
 from itertools import chain
 
 _DECLARATION = re.compile(rb"""(?:charset|encoding)[\s=]*["']?\s*([\w.:-]+)""", re.IGNORECASE)
-"""In the header Content-Type, in `<meta charset=…>` or `<meta http-equiv=…>`, in an XML declaration, and in CSS."""
+"""Matches a charset in the header Content-Type, in `<meta charset=…>` or `<meta http-equiv=…>`, in an XML declaration,
+and in CSS."""
 
 DECLARATION_BYTES = 8192
 """Bytes at the beginning of a page that are searched for declarations. Browsers search 1,024, or the whole head."""
@@ -27,10 +28,10 @@ _AS_BROWSERS = {
     "euc_kr": "cp949",
     "utf-16": "utf-16-le",
 }
-"""What browsers read these charsets as: https://encoding.spec.whatwg.org/#names-and-labels."""
+"""The charset that browsers use in place of each declared one: https://encoding.spec.whatwg.org/#names-and-labels."""
 
-_NOT_OF_PAGES = ("punycode", "idna")
-"""Python knows these as charsets too. They take very long for long texts."""
+_IGNORED_CHARSETS = ("punycode", "idna")
+"""Python accepts these codecs as charsets, but pages do not use them, and they are very slow for long texts."""
 
 _USUAL_CHARSETS = ("utf-8", "gb18030", "cp1252")
 """The charsets of pages that declare none or a wrong one. GB 18030 includes GB 2312 and GBK."""
@@ -45,8 +46,8 @@ _ESCAPES: tuple[Callable[[str], str], ...] = (
 )
 """How JSON and HTML write a character that is not ASCII."""
 
-_SHIFTS = re.compile(rb"^\x1b\$[@B]|\x1b\([BJ]$")
-"""Where ISO-2022-JP changes from ASCII and back."""
+_ISO_2022_SHIFTS = re.compile(rb"^\x1b\$[@B]|\x1b\([BJ]$")
+"""The escape sequences with which ISO-2022-JP leaves ASCII at the start of a text, and returns to it at the end."""
 
 
 def contains(body: bytes, content_type: str, text: str) -> bool:
@@ -69,7 +70,7 @@ def _declared(body: bytes, content_type: str) -> Iterator[str]:
 
 @lru_cache(1024)
 def _escaped(text: str) -> tuple[bytes, ...]:
-    """The text as programs write it that send only ASCII."""
+    """The forms of the text with escapes, as written by programs that send only ASCII."""
     if text.isascii():
         return ()
     forms = []
@@ -84,8 +85,8 @@ def _encode(text: str, charset: str) -> bytes | None:
     """None if the charset is unknown or cannot represent the text."""
     try:
         name = codecs.lookup(charset).name
-        if name in _NOT_OF_PAGES:
+        if name in _IGNORED_CHARSETS:
             return None
-        return _SHIFTS.sub(b"", text.encode(_AS_BROWSERS.get(name, name)))
+        return _ISO_2022_SHIFTS.sub(b"", text.encode(_AS_BROWSERS.get(name, name)))
     except (LookupError, UnicodeError, ValueError):
         return None

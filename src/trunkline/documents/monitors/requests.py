@@ -88,9 +88,13 @@ class TlsOptions:
 
 @dataclass(frozen=True, slots=True)
 class HttpReply:
-    """Names of `headers` and `trailers` are in lower case. `body` has as many bytes as were requested.
-    `certificate_left` are the seconds until the server's certificate expires. `is_late`: the time ended before the body
-    did."""
+    """The response to an HTTP request.
+
+    headers, trailers  with names in lower case
+    body               as many bytes as were requested
+    certificate_left   the seconds until the server's certificate expires
+    is_late            the timeout came before the end of the body
+    """
 
     status: int
     latency: float
@@ -105,10 +109,11 @@ class HttpReply:
 class HttpRequest(Request[HttpReply]):
     """One HTTP request that follows up to `redirects` redirects.
 
-    `header_env` are further headers, with the names of the environment variables that have their values.
-    `host` is the Host header and the name in the TLS handshake; None: the endpoint. `read` is the number of body bytes
-    to read. Once what has arrived is `enough`, the rest is not waited for. `http2` uses HTTP/2 without an upgrade from
-    HTTP/1.1 (RFC 9113 section 3.3).
+    header_env  further headers, each with the name of the environment variable that has its value
+    host        the Host header and the name in the TLS handshake; None: the endpoint
+    read        the number of body bytes to read
+    enough      whether the reply so far is enough, so that the rest need not be waited for
+    http2       uses HTTP/2 without an upgrade from HTTP/1.1 (RFC 9113 section 3.3)
     """
 
     target: str

@@ -1,7 +1,7 @@
 """The tcp monitor: opens a connection.
 
-It does not notice a process that hangs: the kernel accepts connections for it until the backlog is full. A monitor that
-sends a request does.
+It does not notice a process that hangs: the kernel accepts connections for that process until the backlog is full. Only
+a monitor that sends a request notices this.
 """
 
 from __future__ import annotations

@@ -1,8 +1,8 @@
 """Decodes the text of files and requests, whatever encoding they are in.
 
 Text with a byte-order mark is decoded by that mark, other text as UTF-8. If that fails, Chinese text in GB 18030 is
-recognised. Any other invalid byte becomes a surrogate (PEP 383): the parser of a format ignores it in a comment, keeps
-it where bytes are allowed, and reports it with `undecoded_problem` elsewhere.
+recognised. Any other invalid byte becomes a surrogate (PEP 383). The parser of a format ignores such a byte in a
+comment, keeps it where bytes are allowed, and reports it with `undecoded_problem` elsewhere.
 """
 
 from __future__ import annotations
@@ -41,8 +41,11 @@ _PACKED = (b"\x1f\x8b", b"PK\x03\x04", b"BZh", b"\xfd7zXZ", b"7z\xbc\xaf", b"\x2
 
 
 class Decoded(NamedTuple):
-    """Text with line feeds as line ends, and its original encoding. `mark` is the first line with a byte-order mark
-    that is not at its beginning, where joined files have one; 0 if there is none."""
+    """Text with line feeds as line ends, and its original encoding.
+
+    `mark` is the first line with a byte-order mark in its middle; 0 if there is none. A mark at the beginning of a line
+    does not count, because concatenated files have one there.
+    """
 
     text: str
     encoding: str
@@ -55,7 +58,7 @@ def is_packed(head: bytes) -> bool:
 
 
 def encoding_of(head: bytes) -> str:
-    """The encoding by a byte-order mark or by the zero bytes of UTF-16; otherwise UTF-8."""
+    """The encoding that a byte-order mark or the zero bytes of UTF-16 indicate; otherwise UTF-8."""
     for mark, encoding in _MARKS:
         if head.startswith(mark):
             return encoding
@@ -64,7 +67,11 @@ def encoding_of(head: bytes) -> str:
         return "utf-8"
     even_zeros = sample[::2].count(0)
     odd_zeros = sample[1::2].count(0)
-    if max(even_zeros, odd_zeros) * 10 > len(sample) and min(even_zeros, odd_zeros) * 10 <= max(even_zeros, odd_zeros):
+    more_zeros = max(even_zeros, odd_zeros)
+    fewer_zeros = min(even_zeros, odd_zeros)
+    has_many_zeros = more_zeros * 10 > len(sample)
+    is_one_sided = fewer_zeros * 10 <= more_zeros
+    if has_many_zeros and is_one_sided:  # in UTF-16, the high byte of each ASCII character is zero
         return "utf-16-le" if odd_zeros > even_zeros else "utf-16-be"
     return "utf-8"
 
@@ -130,15 +137,15 @@ def undecoded_byte_problem(text: str, location: str, field: str = "") -> Problem
     assert surrogate
     near = text[max(0, surrogate.start() - 10) : surrogate.end() + 10].strip().partition("\n")[0]
     shown = SURROGATE.sub("\ufffd", near)
-    byte = ord(surrogate[0]) - 0xDC00
+    byte = ord(surrogate[0]) - 0xDC00  # the surrogate for a byte is U+DC00 plus that byte (PEP 383)
     return Problem(location, field, Reason("not_utf8", byte=f"{byte:#04x}", given=repr(shown)))
 
 
 def _as_chinese(data: bytes, text: str) -> str:
     """`data` decoded as GB 18030, which includes GBK and GB 2312; empty if the result does not look like Chinese.
 
-    `text` is the same data decoded as UTF-8. If most non-ASCII characters are valid UTF-8, it is damaged UTF-8. Text in
-    a European encoding gives rare Chinese characters, or is invalid in GB 18030.
+    `text` is the same data decoded as UTF-8. If most of its non-ASCII characters are valid, the data is damaged UTF-8.
+    Text in a European encoding gives rare Chinese characters, or is invalid in GB 18030.
     """
     valid_characters = _NON_ASCII.findall(SURROGATE.sub("", text))
     if len(valid_characters) > len(SURROGATE.findall(text)):
@@ -148,6 +155,6 @@ def _as_chinese(data: bytes, text: str) -> str:
     except UnicodeDecodeError:
         return ""
     letters = _NON_ASCII.findall(chinese)
-    common_letters = len("".join(letters).encode("gb2312", "ignore")) // 2
+    common_letters = len("".join(letters).encode("gb2312", "ignore")) // 2  # GB 2312 has them, in two bytes each
     is_mostly_common = common_letters * 5 >= len(letters) * 4
     return chinese if is_mostly_common and _CHINESE_WORD.search(chinese) else ""

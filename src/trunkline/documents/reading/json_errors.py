@@ -12,7 +12,7 @@ import re
 from trunkline.reasons.reason import Reason
 
 _COMMENT = re.compile(r'"(?:[^"\\]|\\.)*"|(?<![^\s,{}\[\]"\d])(//|/\*)')
-"""Matches strings too, in order to skip what looks like a comment inside them."""
+"""Matches the start of a comment, in group 1. It also matches strings, to skip what looks like a comment in them."""
 
 
 def json_mistake(text: str, *, is_strict: bool = False) -> tuple[int, Reason] | None:
@@ -33,8 +33,10 @@ def json_mistake(text: str, *, is_strict: bool = False) -> tuple[int, Reason] | 
             return _line(text, error.pos), Reason("json_several")
         if error.msg.startswith("Expecting ',' delimiter") and character not in ("", "#", ":"):
             return _line(text, error.pos), Reason("json_comma", character=character)
-        if is_strict and character in ("]", "}", ",") and text[: error.pos + 1].rstrip("]} \t\n").endswith(","):
-            return _line(text, error.pos), Reason("json_last_comma")
+        if is_strict and character in ("]", "}", ","):
+            follows_comma = text[: error.pos + 1].rstrip("]} \t\n").endswith(",")
+            if follows_comma:
+                return _line(text, error.pos), Reason("json_last_comma")
     except (ValueError, RecursionError):
         pass
     return None
@@ -48,6 +50,7 @@ _SPACES = "\u00a0\u2002\u2003\u2007\u2009\u200b\u202f\u3000"
 _DOUBLE = "\u201c\u201d\uff02"
 _SINGLE = "\u2018\u2019"
 TYPED = re.compile(f"[{_SPACES}\uff1a\uff0c{_DOUBLE}{_SINGLE}]")
+"""Matches the special spaces, full-width colon and comma, and typographic quotes that may need to be replaced."""
 
 _PARTS = re.compile(
     rf"""
@@ -62,6 +65,7 @@ _PARTS = re.compile(
     """,
     re.VERBOSE | re.MULTILINE,
 )
+"""Matches what `ascii_punctuation` replaces. It also matches comments and quoted text (`kept`), to skip them."""
 
 _PAIR = re.compile(r"\\u(d[89ab][0-9a-f]{2})\\u(d[c-f][0-9a-f]{2})|\\.", re.IGNORECASE)
 """JSON escapes an emoji as a surrogate pair, which YAML does not support."""

@@ -10,7 +10,7 @@ from typing import Any, NoReturn
 from trunkline.documents.reading.decode import SURROGATE
 
 _ESCAPED_SURROGATE = re.compile(r"\\u[dD][89a-fA-F]")
-"""Two in a row may be a valid character."""
+"""Matches the escape of a surrogate. Two such escapes in a row may be a valid character."""
 
 
 def has_escaped_surrogate(text: str) -> bool:

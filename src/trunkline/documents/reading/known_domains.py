@@ -14,7 +14,7 @@ from trunkline.documents.dns_name import is_normalized
 from trunkline.documents.reading.value_errors import coerced_booleans
 
 MAX_KNOWN = 4096
-"""Access domains in the cache."""
+"""The most access domains in the cache."""
 
 MAX_JSON_SIZE = 4096
 """Bytes of a cached access domain. Larger ones are rare, and would take much memory."""

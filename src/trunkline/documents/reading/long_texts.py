@@ -94,8 +94,10 @@ def _long_texts(part: BaseModel, path: Path = ()) -> list[_LongText]:
 
 @cache
 def _limits(model: type[BaseModel]) -> Mapping[str, int]:
-    """The fields that have a limit, and with 0 the fields whose parts contain such fields. Records have no limits, so
-    the many records of a zone are not searched."""
+    """The limit of each field that has one. A field has the value 0 if only the parts inside it have limits.
+
+    Records have no limits, so the many records of a zone are not searched.
+    """
     limits = {}
     for name, field in model.model_fields.items():
         limit = next((note.characters for note in field.metadata if isinstance(note, MaxText)), 0)

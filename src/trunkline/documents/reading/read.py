@@ -53,7 +53,7 @@ class ParsedDocument(NamedTuple):
 
 
 Progress = Callable[[int, int], None]
-"""Is called with the number of texts that were read, and of all."""
+"""A callback that gets the number of texts read so far, and the total number."""
 
 
 def read_texts(
@@ -69,15 +69,15 @@ def read_texts(
     except DocumentError as error:
         corrected = tuple((source, ascii_punctuation(text)) for source, text in texts)
         if corrected == texts:
-            raise _in_json(texts) or error from None
+            raise _json_mistakes(texts) or error from None
     try:
         return _read_texts(corrected, progress)
     except DocumentError as error:
-        raise _in_json(corrected) or error from None
+        raise _json_mistakes(corrected) or error from None
 
 
-def _in_json(texts: Sequence[tuple[str, str]]) -> DocumentError | None:
-    """The mistakes that only JSON has. The errors that they cause in the YAML reader would mislead."""
+def _json_mistakes(texts: Sequence[tuple[str, str]]) -> DocumentError | None:
+    """The mistakes that are specific to JSON, if there are any. The YAML reader's errors for them would mislead."""
     problems = []
     for source, text in texts:
         if mistake := json_mistake(text):
@@ -108,7 +108,8 @@ def read_data(data: Any, source: str = "body") -> tuple[ParsedDocument, ...]:
 def read_raw(raw_documents: Iterable[RawDocument], problems: Sequence[Problem] = ()) -> tuple[ParsedDocument, ...]:
     """Validates each document, and refuses two of the same kind and name.
 
-    `problems` are those of the source texts. They are reported first, and may grow while `raw_documents` are read.
+    `problems` are the problems of the source texts. They are reported first, and their list may grow while
+    `raw_documents` are read.
     """
     by_key: dict[tuple[str, str], ParsedDocument] = {}
     document_problems: list[Problem] = []
@@ -178,15 +179,15 @@ def _is_consequence(error: Any, errors: Sequence[Any]) -> bool:
 
 def _reason(model: type[Part], error: Any, path: Path) -> Reason:
     if error["type"] == "extra_forbidden":
-        of_other_model = model.lacks_field(".".join(map(str, path))) if issubclass(model, Document) else None
-        if of_other_model:
-            return of_other_model
+        other_model_reason = model.lacks_field(".".join(map(str, path))) if issubclass(model, Document) else None
+        if other_model_reason:
+            return other_model_reason
         known = tuple(_part_at(model, path[:-1]).model_fields)
         return Reason("unknown_field", remedy=nearest(str(path[-1]), known))
     reason = value_error(error)
     if path and error["input"] in (0, False, ""):
         field = _part_at(model, path[:-1]).model_fields.get(str(path[-1]))
-        if field and field.default is None:  # then it probably means that there is no value
+        if field and field.default is None:  # 0, false or "" then probably stands for "no value"
             return reason.with_remedy(Reason("leave_out_for_none"))
     return reason
 

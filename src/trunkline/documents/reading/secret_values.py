@@ -22,13 +22,13 @@ _WITH_SECRETS = frozenset({"channels", "updates", "contact_groups"})
 """Fields that contain secret fields. Their value as a whole is hidden, but their other inner fields are shown."""
 
 _PLAIN_NAME = re.compile(r"[\w.-]{0,40}|.{0,8}")
-"""Names of fields and headers, also misspelt ones: a longer text with other characters may be the whole header."""
+"""Matches names of fields and headers, also misspelt ones. Any other text may be a whole header with its value."""
 
 _URL = re.compile(r"([A-Za-z][A-Za-z0-9+.-]*)://([^\s'\"]*)")
 _PUBLIC_URL = re.compile(r"[^/@?#]*/?")
 _LOGIN = re.compile(r"\A(['\"]?)[^\s/:@]*:[^\s/@]*@")
 _QUERY = re.compile(r"\A([^?]*\?)[^'\"]*=[^'\"]*")
-"""Parts of a URL that may also stand in a field for its host or path."""
+"""The login and the query of a URL. They may also have been written in a field for only the host or the path."""
 
 _NAMES = "|".join(sorted(_SECRETS | _WITH_SECRETS))
 _NEAR_SECRET = re.compile(rf"\b({_NAMES})\b|auth|cookie|token|secret|passw|api.?key|credential|://", re.IGNORECASE)
@@ -70,7 +70,7 @@ def _first_word(text: str) -> str:
 
 
 def shown_value(data: Any, text: str) -> str:
-    """`text`, which is a short form of `data`, unless the data contain secrets."""
+    """Returns `text`, which is a short form of `data`. If the data contain secrets, returns a form without them."""
     if isinstance(data, str):
         public = without_credentials(data)
         return text if public == data else reprlib.repr(public)
@@ -79,8 +79,11 @@ def shown_value(data: Any, text: str) -> str:
 
 
 def without_credentials(text: str) -> str:
-    """The text without what may be secret in its URLs: everything but the host of a web page, or the scheme. Of a part
-    of a URL, user names, passwords and queries are removed."""
+    """The text without the parts of its URLs that may be secret.
+
+    An http or https URL that has only a host stays. Of any other URL only the scheme is shown. From a text that is just
+    a part of a URL, user name, password and query are removed.
+    """
     if "://" in text:
         text = _URL.sub(_without_secret, text)
     text = _LOGIN.sub(rf"\1{HIDDEN}@", text)
@@ -101,7 +104,8 @@ def without_text(reason: Reason) -> Reason:
 
 
 def is_near_secret(text: str, line: int) -> bool:
-    """Whether a text may have a secret in this line, counted from 1: by the names in it, before it and around it."""
+    """Whether this line of a text, counted from 1, may have a secret. It may if a name that suggests one is in the line
+    itself, in the lines just before it, or in a less indented line that encloses it."""
     lines = text.split("\n")[:line]
     indent = len(lines[-1]) - len(lines[-1].lstrip()) if lines else 0
     for distance, content in enumerate(reversed(lines)):

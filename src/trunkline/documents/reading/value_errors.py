@@ -27,14 +27,14 @@ _SAME = {
     "mapping_type": "dict_type",
     **dict.fromkeys(("model_attributes_type", "dataclass_type"), "model_type"),
 }
-"""Types of pydantic's errors that mean the same to the author of a document."""
+"""Maps types of pydantic's errors to the type that means the same to the author of a document."""
 
 _NOT_PRINTABLE = re.compile(r"[^\x20-\x7e]")
 
 
 def value_error(error: Any) -> Reason:
-    """The reason for one of the `errors()` of a ValidationError: its type is the code, and its context has the
-    parameters. The sentence follows the field's name. It does not show secrets."""
+    """The reason for one of the `errors()` of a ValidationError. The error's type becomes the code, and its context the
+    parameters. The sentence is meant to follow the field's name, and shows no secrets."""
     reason = _reason_of(error)
     return hidden(reason) if is_secret(error["loc"]) else reason
 

@@ -2,8 +2,8 @@
 
 Only true, false, null and decimal numbers are converted. `on`, `no`, `010`, `1:30` and dates stay text.
 
-The data are built from libyaml's events. These do not make the C stack grow with the nesting: the composer of libyaml's
-binding crashes with 100,000 brackets.
+The data are built from libyaml's events, which do not make the C stack grow with the nesting. The composer of libyaml's
+binding does, and crashes with 100,000 brackets.
 """
 
 from __future__ import annotations
@@ -53,7 +53,7 @@ def read_yaml(source: str, text: str) -> Any:
 
 
 class YamlLines:
-    """Finds the lines of values in a valid text. It is parsed again for that, because few texts have problems."""
+    """Finds the lines of values in a valid text. This parses the text again, which only texts with problems need."""
 
     def __init__(self, source: str, text: str) -> None:
         self._builder = _Builder(source, text, with_lines=True)
@@ -82,7 +82,7 @@ class YamlLines:
 class _Builder:
     """Builds lists, mappings and scalars from events.
 
-    With `with_lines`, `lines` has the line of each entry of each list and mapping, by the id() of the latter.
+    With `with_lines`, `lines` maps the id() of each list and mapping to the lines of its entries.
     """
 
     def __init__(self, source: str, text: str, *, with_lines: bool = False) -> None:
@@ -187,7 +187,8 @@ class _Builder:
         return intern(key)
 
     def _checked_text(self, event: ScalarEvent, field: str = "") -> str:
-        """Refuses tags of other types, and invalid UTF-8. In a remark, the latter is decoded as Windows-1252."""
+        """Refuses tags other than that for strings, and invalid UTF-8. In a remark, invalid UTF-8 is decoded as
+        Windows-1252 instead."""
         if _PRIVATE.search(event.value):
             if field != "remark":
                 raise self._byte_error(event.value, _line_of(event))
@@ -264,7 +265,7 @@ def _count_values(data: Any) -> int:
 
 
 def _as_windows_1252(surrogate: re.Match[str]) -> str:
-    byte = ord(surrogate[0]) - 0xDC00
+    byte = ord(surrogate[0]) - 0xDC00  # the surrogate for a byte is U+DC00 plus that byte (PEP 383)
     return bytes([byte]).decode("cp1252", "replace")
 
 

@@ -30,8 +30,8 @@ def dnssec_problems(contents: Contents, *, signed: bool) -> FieldProblems:
 
 
 def replaced_types(contents: Contents) -> frozenset[int]:
-    """The types in the document that a signed zone is served without, because the node makes these records itself. DS
-    counts only at the apex."""
+    """The record types in the document that are dropped when the zone is signed, because the node creates such records
+    itself. DS counts only at the apex."""
     return frozenset(int(type_) for type_, _ in _dnssec_fields(contents))
 
 
@@ -52,7 +52,8 @@ def _dnssec_fields(contents: Contents) -> Iterator[tuple[RdataType, str]]:
 
 
 def _is_removal(contents: Contents, type_: RdataType) -> bool:
-    """CDS and CDNSKEY with algorithm 0 ask the parent to delete the DS record (RFC 8078 section 4), as intended."""
+    """Whether the apex has CDS or CDNSKEY records with algorithm 0. They are intentional: they ask the parent to delete
+    the DS record (RFC 8078 section 4)."""
     apex = contents.sets.get(contents.origin, {})
     if type_ not in _PARENT_SIGNALS or type_ not in apex:
         return False
@@ -66,13 +67,13 @@ def _position(field: str) -> int:
 
 
 def signing_problems(zone: Zone, parent: Zone | None, config: Config) -> FieldProblems:
-    """Problems of a zone with DS records; `parent` is its parent zone, if that is hosted here too."""
+    """Problems with the signing and the DS records of a zone. `parent` is its parent zone, if that is hosted too."""
     keys = config.zone_keys.get(zone.name)
     if keys and not zone.dnssec:
         yield FieldProblem("dnssec", Reason("signing_ended", name=zone.name))
-    yield from _of_delegations(zone)
+    yield from _delegation_problems(zone)
     if parent and parent.dnssec:
-        yield from _in_parent(zone, parent, keys)
+        yield from _parent_ds_problems(zone, parent, keys)
 
 
 def fits(keys: ZoneKeys, record: dns.rdata.Rdata) -> bool:
@@ -82,7 +83,7 @@ def fits(keys: ZoneKeys, record: dns.rdata.Rdata) -> bool:
     return any(key.ds(origin, record.digest_type) == data for key in keys.keys)  # type: ignore[attr-defined]
 
 
-def _of_delegations(zone: Zone) -> FieldProblems:
+def _delegation_problems(zone: Zone) -> FieldProblems:
     """DS records that have no effect."""
     contents = zone.contents
     ds_fields = []
@@ -96,7 +97,7 @@ def _of_delegations(zone: Zone) -> FieldProblems:
         yield FieldProblem(ds_fields[0], Reason("ds_in_unsigned_zone", zone=zone.name))
 
 
-def _in_parent(zone: Zone, parent: Zone, keys: ZoneKeys | None) -> FieldProblems:
+def _parent_ds_problems(zone: Zone, parent: Zone, keys: ZoneKeys | None) -> FieldProblems:
     """Whether the signed parent zone has the DS record of this zone, and no others."""
     ds_set = parent.contents.sets.get(parse_name(zone.name), {}).get(RdataType.DS)
     ds_records = ds_set.rdatas if ds_set else ()

@@ -1,7 +1,7 @@
-"""Warnings about records that name a host: those whose host is an alias, and those that lead past an access domain.
+"""Warnings about records that name a host: the host is an alias, or the record lets clients bypass an access domain.
 
-The records and the host can be in different zones. If the host is an access domain, the warning is about that, because
-a change of its pools can cause it.
+The records and the host can be in different zones. If the host is an access domain, the warning is about the access
+domain, because a change of its pools can cause the warning.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ _TYPE_OF_HINT = {"ipv4hint": "A", "ipv6hint": "AAAA"}
 
 
 class HostIndex:
-    """Some records of all zones, by host. It is built at the first question, which most changes never ask."""
+    """The records that `of_zone` selects in all zones, by host. It is built at first use; most changes need none."""
 
     def __init__(self, config: Config, of_zone: Callable[[Zone], HostRecords]) -> None:
         self._config = config
@@ -71,7 +71,8 @@ class HostWarnings:
             yield FieldProblem(field, reason)
 
     def of_hints(self, domain: AccessDomain) -> FieldProblems:
-        """Address hints for an access domain. With one for A and one for AAAA, each has those of its type."""
+        """Address hints for an access domain. If its name has one for A and one for AAAA, each gets the hints of its
+        own type."""
         for record in self._with_hints.records_for(domain):
             owner = to_text(record.owner)
             if domain.type == "CNAME" and owner == domain.name:
@@ -110,13 +111,14 @@ def static_aliases(zone: Zone, config: Config) -> FieldProblems:
             continue
         for record in records:
             is_own_server = record.type == RdataType.NS and record.owner == zone.contents.origin
-            if not (is_own_server and config.zone_of(host) is zone):  # `nameserver_problems` has these
+            if not (is_own_server and config.zone_of(host) is zone):  # `nameserver_problems` reports the others
                 reason = Reason("host_is_alias", type=record.type.name, owner=to_text(record.owner), host=host)
                 yield FieldProblem(record.field, reason)
 
 
 def affected_through_hosts(changed_zones: Collection[str], config: Config) -> Iterator[Key]:
-    """The access domains that records of these zones name, and the zones that name an alias in one of them."""
+    """The access domains that are hosts in records of the changed zones, and the zones with a host that is an alias in
+    a changed zone."""
     for zone in config.zones.values():
         if zone.name in changed_zones:
             for host in (*zone.hosts_without_alias, *zone.hosts_with_hints):

@@ -19,7 +19,7 @@ NO_ALIAS_TYPES = frozenset({RdataType.MX, RdataType.NS, RdataType.SRV})
 SERVICE_TYPES = frozenset({RdataType.SVCB, RdataType.HTTPS})
 
 MAX_CHAIN = 16
-"""CNAME records that are followed from the host of a service."""
+"""The most CNAME records that are followed from the host of a service."""
 
 
 class HostRecord(NamedTuple):

@@ -104,13 +104,13 @@ def _read_line(line: str, number: int, words: list[str], depth: int) -> int:
 _ESCAPE = re.compile(r"\\(?:(\d{3})|.)", re.DOTALL)
 _OCTAL = re.compile("[0-3][0-7]{2}")
 _OCTAL_IN_NAMES = re.compile("04[01345]|05[0-7]|07[2-7]|100")
-"""Octal numbers of special characters. In decimal, as zone files have it, they would be characters that nobody escapes
-in a name, such as digits."""
+"""The octal codes of special characters. Read as decimal, as is usual in zone files, they would be characters that are
+never escaped in a name, such as digits."""
 _BEFORE_IN_WORD = re.compile(r'[^\s"]*\Z')
 _REST_OF_WORD = re.compile(r'[^\s"]*')
 
 _APEX_LABEL = re.compile(r"(?<!\\)\.@(?:\.?$|(?=\.))|^@\.(?=.)")
-"""The label @ in a longer name, as in _sip._tls.@"""
+"""Matches the label @ in a longer name, as in `_sip._tls.@`."""
 
 
 class OctalEscape(NamedTuple):
@@ -121,7 +121,7 @@ class OctalEscape(NamedTuple):
 
 
 def to_decimal_escapes(text: str) -> tuple[str, OctalEscape | None]:
-    """Converts the escapes of a file by Route 53, which writes them in octal. Other files stay as they are."""
+    """Converts octal escapes, which Route 53 writes, to decimal ones. Other files stay as they are."""
     if "\\" not in text:
         return text, None
     numeric_escapes = [escape for escape in _ESCAPE.finditer(text) if escape[1]]
@@ -143,7 +143,7 @@ def _word_at(text: str, position: int) -> str:
 
 
 def without_apex_label(name: str) -> str:
-    """GoDaddy writes @ for the apex in longer names too, where it would be an ordinary label."""
+    """Removes the label @ from a longer name. GoDaddy writes it for the apex, but it would be an ordinary label."""
     return _APEX_LABEL.sub("", name) if "@" in name else name
 
 

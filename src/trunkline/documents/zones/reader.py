@@ -44,7 +44,7 @@ _ROUTE_53_ROUTING = re.compile(r'\bAWS\b.*?\brouting="?(\w{1,30})')
 """Matches the comment that cli53 writes after a record with a routing policy: `; AWS routing="FAILOVER" …`."""
 
 _CLOUDFLARE_PROXY = "cf-proxied:true"
-"""In the comment of a record whose clients get Cloudflare's addresses in place of its own data."""
+"""Cloudflare's mark in the comment of a proxied record: clients get Cloudflare's addresses, not the record's data."""
 
 
 class _PartialSet:
@@ -95,7 +95,7 @@ class ZoneReader:
         self._refuse_doubled_apex()
 
     def _refuse_doubled_apex(self) -> None:
-        """Names the line of NS records that are not at the apex only because their name has no final dot."""
+        """Reports NS records that miss the apex only because their name has no final dot, with their line."""
         name_servers = self._sets.get((self._doubled_apex, RdataType.NS))
         if name_servers and (self._zone, RdataType.NS) not in self._sets:
             zone = to_text(self._zone)
@@ -197,8 +197,8 @@ class ZoneReader:
         self._location = location
 
     def _read_record(self, owner: dns.name.Name, words: Sequence[str], ttls: dict[RdataType, int]) -> None:
-        """`ttls` has the TTL of each type for consecutive records with the same owner: the first one applies to the
-        set."""
+        """Reads one record. `ttls` has the TTLs of the preceding records with the same owner, by type: the first TTL
+        applies to the whole set."""
         try:
             head = read_head(words)
         except UnsupportedRecord as error:
@@ -246,8 +246,10 @@ class ZoneReader:
             self._other_zone = Problem(self._location, "", reason)
 
     def _data(self, type_: RdataType, words: Sequence[str]) -> dns.rdata.Rdata:
-        if is_text_type(type_) and words[:1] != ["\\#"]:
-            if '"' not in "".join(words).replace('\\"', ""):
+        is_generic = words[:1] == ["\\#"]  # the notation for data of any type (RFC 3597)
+        if is_text_type(type_) and not is_generic:
+            has_quotes = '"' in "".join(words).replace('\\"', "")
+            if not has_quotes:
                 self._warn_of_unquoted(words)
             return text_record(type_, [string for word in words for string in _strings(word)])
         text = " ".join([word if word[0] == '"' else self._without_apex_label(word) for word in words])
@@ -261,7 +263,7 @@ class ZoneReader:
             self._warn(Reason("text_ends_at_semicolon", given=words[-1]))
         elif len(words) > 1:
             reason = Reason("unquoted_words", count=len(words))
-            is_generated = self._last_line.upper().startswith("$GENERATE")  # which removes the quotes of its data
+            is_generated = self._last_line.upper().startswith("$GENERATE")  # $GENERATE removes the quotes of its data
             self._skip(self._location, reason.with_remedy(Reason("quote_twice")) if is_generated else reason)
 
     def _ttl(self, written: int | None, rdata: dns.rdata.Rdata) -> int:
@@ -328,7 +330,7 @@ class ZoneReader:
 
     @property
     def _doubled_apex(self) -> dns.name.Name:
-        """What the zone's name means without its final dot; the zone itself if that name would be too long."""
+        """The zone's name read without its final dot: example.com.example.com. The zone itself if that is too long."""
         try:
             return self._zone.relativize(dns.name.root).concatenate(self._zone)
         except dns.name.NameTooLong:

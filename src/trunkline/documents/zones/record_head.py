@@ -33,7 +33,7 @@ _UNSUPPORTED: Mapping[str, tuple[str, str]] = {
 """Entries that other servers export and that are not DNS records, with the codes of the cause and of the remedy."""
 
 _UNKNOWN = ("unknown_entry", "correct_type")
-"""The codes of cause and remedy for unknown types that look like such entries."""
+"""The codes of cause and remedy for an unknown type that looks like an entry of another server."""
 
 _PROVIDERS = ("AWS", "AZURE")
 """Words that precede ALIAS in exports of Route 53 and Azure."""
@@ -107,8 +107,8 @@ def _type_of(word: str, data: Sequence[str], *, may_skip: bool) -> RdataType:
 
 
 def _unknown_type(word: str, data: Sequence[str], *, may_skip: bool) -> Exception:
-    """Skips what looks like the entry of another server: a word with capital letters after a TTL or class, which
-    programs write for each record. Mistyped types are refused."""
+    """The exception for an unknown type. A word with capital letters after a TTL or class is skipped as the entry of
+    another server, because programs write a TTL or class for each record. Mistyped types are refused."""
     close = next((type_ for type_ in _COMMON if _is_mistyped(word.upper(), type_)), None)
     is_entry = not word.islower() and _TYPE.fullmatch(word) and data and not is_record(data)
     if may_skip and is_entry and not close:

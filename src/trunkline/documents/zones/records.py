@@ -26,7 +26,8 @@ T = TypeVar("T")
 
 
 def cached_per_object(method: Callable[[Any], T]) -> cached_property[T]:
-    """In Python 3.11, a cached property has one lock for all objects: each zone would wait for a large one."""
+    """A cached property without a lock. Python 3.11 has one lock for all objects, so every zone would wait while a
+    large one is parsed."""
     descriptor = cached_property(method)
     vars(descriptor)["lock"] = nullcontext()
     return descriptor
@@ -69,8 +70,8 @@ MANY_NAMES = 10_000
 class Contents:
     """The parsed record sets of a zone by absolute name and type, and the problems found in them.
 
-    `parts` are the contents that were joined to these, if any. What was found in the static records then need not be
-    searched again after each dynamic update.
+    `parts` are the static and the dynamic contents, if these contents were joined from them. Results for the static
+    records can then be reused after each dynamic update.
     """
 
     origin: dns.name.Name
@@ -84,7 +85,7 @@ class Contents:
 
     @cached_per_object
     def types(self) -> frozenset[RdataType]:
-        """At least all types in the zone."""
+        """All record types in the zone, and possibly some that it no longer has."""
         if self.parts:
             return frozenset().union(*(part.types for part in self.parts))
         return frozenset().union(*self.sets.values())
@@ -176,7 +177,7 @@ ALLOWED_WITH_CNAME = frozenset({RdataType.CNAME, RdataType.RRSIG, RdataType.NSEC
 def read_records(origin: str, ttl: int, written: Sequence[RecordSetText], known: Contents | None = None) -> Contents:
     """Parses all sets. Invalid ones are not in `sets`, but reported in `problems`.
 
-    `known` are the contents of a zone with the same name and TTL. Sets that it has too are not parsed again.
+    `known` are the contents of a zone with the same name and TTL. Sets that are also in `known` are not parsed again.
     """
     zone = dns.name.from_text(origin)
     sets, problems = _read_sets(zone, ttl, written, "records", known)
@@ -200,7 +201,7 @@ def read_dynamic_set(contents: Contents, ttl: int, written: RecordSetText) -> Pa
 
 
 def with_dynamic_records(static: Contents, dynamic: Contents) -> Contents:
-    """All records of a zone. Those of the same name and type become one set with the lower TTL."""
+    """All records of a zone. Static and dynamic records of the same name and type become one set with the lower TTL."""
     sets, problems = _with_names(static.sets, static, dynamic, dynamic.sets)
     return Contents(static.origin, sets, (*static.problems, *dynamic.problems, *problems), parts=(static, dynamic))
 

@@ -26,13 +26,13 @@ _NOT_TOGETHER: Mapping[str, tuple[str, ...]] = {"A": ("CNAME",), "AAAA": ("CNAME
 
 
 def cname_cycles(config: Config) -> CnameCycles:
-    """Use it for all access domains of a config, so that a chain is followed once and not from each of its names."""
+    """The CNAME loops of a config. Share the result among all access domains, so that each chain is followed once."""
     return {type_: Cycles(partial(_next_names, config, type_)) for type_ in ("A", "AAAA")}
 
 
 def check_zone_rules(domain: AccessDomain, config: Config, targets: Targets, cycles: CnameCycles) -> FieldProblems:
-    """The zone must be hosted and answer for the name, and the answer must be allowed there. `targets` are those of
-    `cname_targets`."""
+    """The zone must be hosted and authoritative for the name, and must allow the answer at that name. `targets` is the
+    result of `cname_targets`."""
     yield from _cname_is_alone(domain, config)
     zone = config.zone_of(domain.name)
     if zone is None:

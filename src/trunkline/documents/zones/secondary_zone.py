@@ -1,7 +1,7 @@
-"""Records that come from elsewhere than documents: from primary servers, dynamic updates or zone files.
+"""Records that do not come from documents, but from primary servers, dynamic updates or zone files.
 
-Applying a document of a stored zone keeps these records, so that a file that does not know them can be applied again.
-The records in the document are used only while none are stored, so that a backup restores them.
+Applying the document of a stored zone keeps these records, so that a file without them can be applied again. Such
+records in the document are used only while none are stored, so that a backup can restore them.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ AFFECT_OTHERS = frozenset({RdataType.CNAME, RdataType.DNAME, RdataType.NS})
 
 
 def zone_problems(zone: Zone) -> FieldProblems:
-    """Every problem within a zone. One that has never been transferred needs no records."""
+    """Every problem within a zone. A zone that awaits its first transfer needs no records."""
     if zone.tsig and not (zone.primaries or zone.secondaries):
         yield FieldProblem("tsig", Reason("tsig_without_primaries"))
     if zone.dnssec and zone.secondaries:
@@ -59,7 +59,8 @@ def can_affect_others(before: Zone | None, after: Zone) -> bool:
     others = Zone.model_fields.keys() - {"dynamic_records"}
     if before is None or any(getattr(before, name) != getattr(after, name) for name in others):
         return True
-    types = {record_set.type for record_set in changed_records(before.dynamic_records, after.dynamic_records)[1]}
+    _, added = changed_records(before.dynamic_records, after.dynamic_records)
+    types = {record_set.type for record_set in added}
     return not AFFECT_OTHERS.isdisjoint(map(dns.rdatatype.from_text, types))
 
 
@@ -69,14 +70,14 @@ def with_records(zone: Zone, records: Sequence[RecordSet], field: str = "records
 
 
 def with_stored_records(documents: Iterable[Document], stored: Config) -> list[Document]:
-    """The documents, with the stored records that documents do not change."""
+    """The documents, in which each zone has its stored records from primary servers, dynamic updates or zone files."""
     return [
         _with_stored_records(document, stored) if isinstance(document, Zone) else document for document in documents
     ]
 
 
 def unused_records(documents: Iterable[Document], stored: Config) -> tuple[Problem, ...]:
-    """A warning for each field of a zone whose document has other such records than are stored."""
+    """A warning for each field of a zone whose records are ignored, because other, stored records take their place."""
     return tuple(
         Problem(f"{zone.kind} {zone.key}", field, _why_unused(zone, field))
         for zone in documents
@@ -99,18 +100,19 @@ def _with_stored_records(zone: Zone, stored: Config) -> Zone:
 
 
 def _other_records(zone: Zone, stored: Config) -> Mapping[str, Sequence[RecordSet]]:
-    """By field, the stored records that documents do not change, if they differ from those in the document."""
+    """The stored records that an apply keeps, by field. A field is left out if the document has the same records."""
     present = stored.zones.get(zone.name)
     if present is None:
         return {}
     stored_records = {"dynamic_records": () if zone.primaries else present.dynamic_records}
-    if (zone.primaries or (has_only_settings(zone) and not present.primaries)) and present.records:
+    are_records_external = bool(zone.primaries) or (has_only_settings(zone) and not present.primaries)
+    if are_records_external and present.records:
         stored_records["records"] = present.records
     return {field: records for field, records in stored_records.items() if records != getattr(zone, field)}
 
 
 def with_dynamic_sets(zone: Zone, changed: NamedSets) -> Zone:
-    """The zone after a change of its dynamic records. `changed` has all sets that these names have then."""
+    """The zone after a change of its dynamic records. `changed` has all dynamic sets of each changed name."""
     before = zone.dynamic_contents
     put = {name: types for name, types in changed.items() if types}
     dynamic = Contents(before.origin, with_changes(before.sets, put, changed.keys() - put.keys()), before.problems)
@@ -124,7 +126,7 @@ def with_dynamic_sets(zone: Zone, changed: NamedSets) -> Zone:
 
 
 def _records_after(zone: Zone, changed: NamedSets) -> tuple[RecordSet, ...]:
-    """In canonical order, so that the same records always give the same document."""
+    """The dynamic records after a change, in canonical order, so that equal records always give the same document."""
     origin = zone.dynamic_contents.origin
     present = zone.dynamic_contents.sets
     # By name, not by identity: the records may have been parsed for another zone that has equal ones.

@@ -1,6 +1,6 @@
 """The serial of a zone, and how it is kept from decreasing: other name servers ignore lower ones (RFC 1982).
 
-A serial follows from the documents, so that all nodes have the same. Where a change would lower it, a KeptSerial is
+A serial follows from the documents, so that it is the same on all nodes. Where a change would lower it, a KeptSerial is
 written together with the change.
 
 A copy at another name server also has the answers of access domains, so it depends on more documents than the zone. Its
@@ -33,8 +33,8 @@ def is_newer(serial: int, present: int) -> bool:
 
 
 def published_serial(config: Config, zone: Zone, copied: int = 0) -> int:
-    """The serial that is answered. `copied` is the newest revision that its copies at other name servers depend on, see
-    `copied_revisions`."""
+    """The serial that the zone is served with. `copied` is the newest revision that its copies at other name servers
+    depend on; see `copied_revisions`."""
     revision = max(copied + config.serial_skip.skipped, _revision(config, zone))
     return _serial_at(zone, revision, config.kept_serials.get(zone.name))
 
@@ -52,7 +52,7 @@ def _revision(config: Config, zone: Zone) -> int:
 
 
 def _serial_at(zone: Zone, revision: int, kept_serial: KeptSerial | None) -> int:
-    """A zone without a SOA record has the revision as serial.
+    """The serial of a zone at a revision. Without a SOA record, that is the revision itself.
 
     If other name servers keep copies, the revision is added to the zone's own serial: the answers of access domains are
     part of the copies, so that the serial has to increase with them. The same applies to dynamic updates (RFC 2136
@@ -78,7 +78,7 @@ def has_raised_serials(config: Config) -> bool:
 
 
 def _is_only_a_copy(zone: Zone) -> bool:
-    """Whether the zone has the serial of its primary servers, whatever it had before."""
+    """Whether the zone is only transferred in. It then has its primary servers' serial, whatever it had before."""
     return bool(zone.primaries) and not zone.secondaries
 
 
@@ -89,15 +89,17 @@ def _has_copies(zone: Zone) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class _UsedSerials:
-    """The lowest and the highest serial that other servers may have of a zone. `is_reusable`: no server could transfer
-    the zone, so its serial may be used again."""
+    """The lowest and the highest serial of a zone that other servers may have.
+
+    `is_reusable` says that no server could transfer the zone, so its serial may be used again.
+    """
 
     lowest: int
     highest: int
     is_reusable: bool = False
 
     def precedes(self, serial: int) -> bool:
-        """Whether the zone may have this serial next: servers that have any of these then transfer it."""
+        """Whether the zone may have this serial next: a server with any of the used serials then transfers the zone."""
         if self.is_reusable and serial == self.highest:
             return True
         return is_newer(serial, self.lowest) and is_newer(serial, self.highest)
@@ -130,7 +132,7 @@ def kept_serials(before: Config, after: Config, *, is_written: bool = False) -> 
             revision = max(revision, after.revisions.get((KeptSerial.kind, name), 0))
             next_serial = _serial_at(answered_zone, revision + skipped, kept_serial)
             is_needed = kept_serial is None or not used.precedes(next_serial)
-        elif kept_serial:  # the zone continues from it when it has a serial of its own again
+        elif kept_serial:  # the zone continues from the kept serial once it has a serial of its own again
             is_needed = is_newer(serial, kept_serial.serial)
         else:
             is_needed = not _has_only_revisions(before.zones.get(name))
@@ -140,7 +142,7 @@ def kept_serials(before: Config, after: Config, *, is_written: bool = False) -> 
 
 
 def _used_serials(config: Config, name: str) -> _UsedSerials | None:
-    """None if the zone is new."""
+    """The serials that a zone has used; None if the zone is new."""
     zone = config.zones.get(name)
     kept_serial = config.kept_serials.get(name)
     if zone is None or zone.awaits_transfer or (kept_serial and _is_only_a_copy(zone)):
@@ -154,13 +156,13 @@ def _used_serials(config: Config, name: str) -> _UsedSerials | None:
 
 
 def _has_only_revisions(zone: Zone | None) -> bool:
-    """Whether the next zone of that name has a higher serial in any case."""
+    """Whether the zone's serial was only ever a revision. The next zone of that name then has a higher one anyway."""
     return zone is not None and zone.soa_serial is None and not _has_copies(zone)
 
 
 def corrections(before: Config, after: Config) -> tuple[Sequence[Document], Sequence[Key]]:
-    """What to write and to delete because serials have decreased between two configs in the store, or may have been
-    used for other records. Repeat it with the result."""
+    """What to write and to delete if, between two configs in the store, serials have decreased or may have been used
+    for other records. Call it again after the result is written."""
     skip = _raised_skip(before, after)
     return ([skip], ()) if skip else kept_serials(before, after, is_written=True)
 
@@ -184,9 +186,9 @@ def copied_revisions(
 ) -> Mapping[str, int]:
     """For each zone with secondary servers, the newest revision of all documents that its copies depend on.
 
-    `before` has these revisions before the last change, and `changed` the access domains that it affected: only these
-    are read again, because there may be many thousands. Zones below a zone count too: a new one takes over the access
-    domains in it.
+    `before` has these revisions before the last change, and `changed` has the access domains that the change affected.
+    Only these access domains are read again, because there may be many thousands. Zones below a zone count too, because
+    a new child zone takes over the access domains in it.
     """
     revisions = config.revisions
     newest_by_zone = {
@@ -198,7 +200,7 @@ def copied_revisions(
         return newest_by_zone
 
     @cache
-    def of_pool(name: str) -> int:
+    def pool_revision(name: str) -> int:
         addresses = [revisions[Address.kind, ref.address] for ref in config.pools[name].addresses]
         return max([revisions[Pool.kind, name], *addresses])
 
@@ -209,7 +211,7 @@ def copied_revisions(
         if domain is None:
             continue
         for name in _copied_above(domain.name, newest_by_zone):
-            pool_revisions = [of_pool(ref.pool) for ref in domain.pools] if domain.enabled else []
+            pool_revisions = [pool_revision(ref.pool) for ref in domain.pools] if domain.enabled else []
             newest_by_zone[name] = max(newest_by_zone[name], revisions[AccessDomain.kind, key], *pool_revisions)
     for zone in config.zones:
         for name in _copied_above(zone, newest_by_zone):
@@ -247,6 +249,7 @@ def noted_deletions(after: Config, deleted: Iterable[Key]) -> list[ZoneDeletion]
 
 
 def _copied_above(name: str, copied: Collection[str]) -> list[str]:
+    """The zones among `copied` that are at or above this name."""
     return [above for above in with_parents(name) if above in copied]
 
 

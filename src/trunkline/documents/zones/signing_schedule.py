@@ -17,14 +17,14 @@ MAX_CACHE_SECONDS = 604_800
 """Resolvers keep no answer for longer than a week, whatever its TTL."""
 
 KEY_RETENTION_SECONDS = 7 * 86_400.0
-"""Seconds that keys are kept after signing ended. If it begins again, the DS record at the parent still fits."""
+"""Seconds that keys are kept after signing ended. If signing begins again, the DS record at the parent still fits."""
 
 
 class Schedule(NamedTuple):
     """What is due now: zones that need a first key, documents to write, and zones whose keys are to be deleted.
 
-    `next` is when more will be due, in seconds since the epoch; None: after a change of documents. `failures` has the
-    zones in which an internal error occurred.
+    `next` is when more will be due, in seconds since the epoch; None if only a change of documents can make more due.
+    `failures` has the zones in which an internal error occurred.
     """
 
     without_keys: tuple[str, ...]
@@ -67,8 +67,8 @@ def schedule(config: Config, now: float) -> Schedule:
 
 
 def ds_from(keys: ZoneKeys, zone: Zone, config: Config) -> float:
-    """When the parent may have the DS record of the newest key, in seconds since the epoch: when caches have no answers
-    without signatures, and no DNSKEY records without this key. Reads all access domains."""
+    """The time from which the parent may have the DS record of the newest key, in seconds since the epoch. By then,
+    caches have no unsigned answers, and no DNSKEY records without this key. Reads all access domains."""
     return _ds_from(keys, zone, config, _steered_ttls(config))
 
 
@@ -121,6 +121,7 @@ def _ended(keys: ZoneKeys, now: float) -> ZoneKeys | None:
 
 
 def _times(keys: ZoneKeys, ds_time: float) -> Iterator[float]:
+    """The times at which something becomes due for these keys."""
     if keys.ended is not None:
         yield keys.ended + KEY_RETENTION_SECONDS
     yield from (key.ends for key in keys.keys if key.ends is not None)

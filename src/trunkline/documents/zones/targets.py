@@ -1,4 +1,4 @@
-"""Finds records that point to names in the zone which do not exist or have no address, or back to themselves."""
+"""Finds records that lead back to themselves, or point to names in the zone that do not exist or have no address."""
 
 from __future__ import annotations
 
@@ -143,7 +143,7 @@ def cname_loops(contents: Contents, is_steered: Callable[[str], bool]) -> FieldP
 
 
 def missing_glue(contents: Contents, is_hosted: Callable[[str], bool]) -> FieldProblems:
-    """Name servers of a delegation that lie below it and have no address here: resolvers cannot find them.
+    """Name servers that lie below their delegation and have no address in this zone: resolvers cannot find them.
 
     `is_hosted` returns whether the nodes answer for the delegated zone themselves, so that they need no glue.
     """
@@ -159,7 +159,8 @@ def missing_glue(contents: Contents, is_hosted: Callable[[str], bool]) -> FieldP
 
 
 def _is_missing(name: dns.name.Name, targets: Targets, is_steered: Callable[[str], bool]) -> bool:
-    return b"://" in name.labels[0] or (targets.find(name) is Target.MISSING and not is_steered(to_text(name)))
+    is_url = b"://" in name.labels[0]
+    return is_url or (targets.find(name) is Target.MISSING and not is_steered(to_text(name)))
 
 
 def _address_as_target(type_: RdataType, owner: dns.name.Name, address: str) -> Reason:

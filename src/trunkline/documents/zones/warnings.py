@@ -37,14 +37,15 @@ _JOINERS = re.compile("[\u200c\u200d\ufe00-\ufe0f]")
 """Some scripts and emojis need these characters."""
 
 _LIKE_LATIN = re.compile("[\u0370-\u052f]")
-"""Greek and Cyrillic letters, many of which look like Latin ones. No word has both."""
+"""Greek and Cyrillic letters, many of which look like Latin ones. No real word mixes them with Latin letters."""
 
 _PRINTABLE = re.compile(rb"[ -~]*")
 _ONE_BYTE = re.compile(rb"(?:[\0-\x7f]|[\x80-\xff](?![\x80-\xff]))*")
-"""Text that is not UTF-8 and has no two such bytes in a row: probably from Windows, where one is a character."""
+"""Matches text without two non-ASCII bytes in a row. If it is not UTF-8, it is probably Windows-1252, which has one
+byte for each character."""
 
 _CONTEXT_LENGTH = 20
-"""Characters before an odd one that a message shows."""
+"""A message shows this many characters before an odd character."""
 
 
 def zone_warnings(zone: Zone, config: Config) -> FieldProblems:
@@ -98,7 +99,7 @@ def _is_steered(config: Config, name: str) -> bool:
 
 
 def above_in(name: dns.name.Name, dnames: frozenset[dns.name.Name]) -> str | None:
-    """The highest of these names that encloses this one: its DNAME answers."""
+    """The highest of the `dnames` that encloses `name`. Its DNAME record answers for the name."""
     parents = (dns.name.Name(name.labels[depth:]) for depth in range(len(name.labels) - 1, 0, -1))
     return next((to_text(parent) for parent in parents if parent in dnames), None)
 
@@ -118,7 +119,7 @@ def odd_character(text: str) -> Reason | None:
 
 
 def _odd_characters(zone: Zone) -> FieldProblems:
-    """A warning for each record set with such characters in its name or data."""
+    """A warning for each record set with odd characters in its name or data."""
     for index, written in enumerate(zone.records):
         is_text = written.type.upper() in ("TXT", "SPF", "CAA")
         texts = (written.name,) if is_text else (written.name, *written.data)
@@ -171,7 +172,7 @@ def _is_odd(character: str, neighbours: str) -> bool:
         return not any(map(_is_foreign_letter_or_symbol, neighbours))
     if _LIKE_LATIN.match(character):
         return any(neighbour.isascii() and neighbour.isalpha() for neighbour in neighbours)
-    return unicodedata.category(character) in ("Cf", "Zs", "Zl", "Zp", "Cc")
+    return unicodedata.category(character) in ("Cf", "Zs", "Zl", "Zp", "Cc")  # format, separator or control
 
 
 def _is_foreign_letter_or_symbol(character: str) -> bool:

@@ -1,6 +1,6 @@
 """Finds names that a wildcard access domain does not answer, because they exist (RFC 4592 section 2.2).
 
-A name exists if it has records of any type, but also if only a name below it has some: while there is a record of
+A name exists if it has records of any type, or if a name below it has. For example, while there is a record for
 _acme-challenge.shop.example.com, *.example.com does not answer shop.example.com.
 """
 
@@ -21,15 +21,18 @@ from trunkline.documents.zones.zone import Zone
 from trunkline.reasons.reason import Reason
 
 MAX_NAMED = 5
-"""Names in a warning; of the others it gives the number."""
+"""The most gaps that warnings name. The others are only counted."""
 
 _ANSWERED = frozenset({RdataType.A, RdataType.AAAA, RdataType.CNAME, RdataType.NS})
 """Records that answer address queries, or let another server do so."""
 
 
 class Gap(NamedTuple):
-    """A name without addresses, the name at or below it that makes it exist, and the wildcard access domain that
-    would answer otherwise."""
+    """A name that exists but has no addresses.
+
+    cause     the name at or below it that makes it exist
+    wildcard  the access domain that would answer otherwise
+    """
 
     name: str
     cause: str
@@ -66,7 +69,7 @@ def wildcard_below(parent: str, config: Config) -> str | None:
 
 
 def gap_problems(domain: AccessDomain, zone: Zone, config: Config) -> FieldProblems:
-    """The gap that an access domain causes above itself, and those of a wildcard."""
+    """Warns of the gap that an access domain causes above itself. For a wildcard, also of the names that it misses."""
     gap = gap_at(domain.name, config)
     if gap and gap.name != domain.name:
         yield FieldProblem("name", gap.reason)
@@ -102,8 +105,8 @@ def _needs_no_address(name: str, zone: Zone, config: Config) -> bool:
 
 
 def existing_name(name: str, config: Config) -> str | None:
-    """A name with records or an enabled access domain at or below this one: it exists because of that. None if it does
-    not exist."""
+    """The name that makes `name` exist: it is at or below `name`, and has records or an enabled access domain. None if
+    `name` does not exist."""
     zone = config.zone_of(name)
     with_records = zone.contents.existing.get(parse_name(name)) if zone else None
     if with_records:

@@ -158,7 +158,8 @@ Records = tuple[RecordSet, ...]
 
 
 def changed_records(before: Records, after: Records) -> tuple[Sequence[RecordSet], Sequence[RecordSet]]:
-    """The objects that only `before` has, and those that only `after` has. Some of them may be equal."""
+    """The objects that only `before` has, and those that only `after` has. They are compared by identity, so some may
+    be equal."""
     if before is after:
         return (), ()
     # The common beginning and end are skipped, because comparing by sets takes much longer.
@@ -174,7 +175,7 @@ def changed_records(before: Records, after: Records) -> tuple[Sequence[RecordSet
 
 
 def changed_names(before: Zone, after: Zone) -> Collection[dns.name.Name]:
-    """At least all names whose records differ between two versions of a zone."""
+    """All names whose records differ between two versions of a zone, and possibly more."""
     old = before.contents
     new = after.contents
     if is_copy(old.sets, new.sets):
@@ -196,7 +197,8 @@ def _common_prefix_length(first: Records, second: Records) -> int:
 
 
 def _shared(records: Records, known: Records) -> Records:
-    """Equal records that are the `known` objects where possible. Returns `records` itself if none is replaced."""
+    """The `records`, with each one replaced with an equal object from `known` where there is one. Returns `records`
+    itself if none is replaced."""
     removed, added = changed_records(known, records)
     known_by_text = {text_of(record_set): record_set for record_set in removed}
     replacements = {}
@@ -211,8 +213,11 @@ def _shared(records: Records, known: Records) -> Records:
 def _parsed(
     read: Callable[[str, int, Records, Contents | None], Contents], name: str, ttl: int, records: Records
 ) -> Contents:
-    """Small zones with the same records share the result, such as a zone before and after it is stored: parsing ten
-    thousand zones takes many seconds. A large one reuses what was parsed for its last version."""
+    """Parses records with `read`, and caches the result, because parsing ten thousand zones takes many seconds.
+
+    Small zones with the same records share the result, such as a zone before and after it is stored. A large zone
+    reuses what was parsed for its last version.
+    """
     is_large = len(records) > MANY_RECORDS
     key = read, name, ttl, None if is_large else records
     known = _PARSED.get(key)

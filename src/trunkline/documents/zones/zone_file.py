@@ -45,8 +45,8 @@ def read_zone_file(
     """Parses a zone file; raises DocumentError with file and line.
 
     Without `include`, $INCLUDE is refused. Most problems, such as records next to a CNAME, are found later when the
-    zone document is checked. Name servers without an address are refused here, because zone documents may have them.
-    Unless the file `is_whole`, their addresses may be among the other records of the zone.
+    zone document is checked. Name servers without an address are refused now, because that check allows them. They are
+    only refused if the file `is_whole`; otherwise their addresses may be among the other records of the zone.
     """
     try:
         name = normalize_hosted_name(origin)
@@ -60,7 +60,7 @@ def read_zone_file(
             raise DocumentError([Problem(location, "", Reason("zone_is_table"))]) from None
         raise
     zone = Zone(name=name, records=reader.record_sets())
-    if not zone.records:  # a zone without a list of records would keep those that it has
+    if not zone.records:  # without a list of records, the stored zone would keep its present ones
         raise DocumentError([Problem(location, "", Reason("no_ns_records", zone=name))])
     locations = reader.locations()
     problems = list(nameserver_problems(zone.contents)) if is_whole else []
@@ -108,7 +108,7 @@ def _has_same_records(zone: Zone, present: Zone) -> bool:
     if {*zone.records} == {*present.records}:
         return True
     is_from_file = all(record_set.ttl is not None and record_set.name.endswith(".") for record_set in present.records)
-    # Older releases stored such characters as escapes.
+    # Older releases stored non-ASCII characters as escapes, so the notation may differ.
     has_non_ascii = any(not text.isascii() for record_set in zone.records for text in record_set.data)
     if is_from_file and not has_non_ascii:
         return False
