@@ -13,8 +13,8 @@ from trunkline.reasons.reason import Reason
 
 
 class Maintenance(Document):
-    """Has the name of its address. When it starts, it is replaced by an override that drains the address until it
-    ends."""
+    """Planned work on the address of the same name. At its start, it is replaced with an override that drains the
+    address until its end."""
 
     kind: ClassVar[str] = "maintenance"
 

@@ -61,7 +61,7 @@ class LastGood(Document):
 
 
 class BrakeRelease(Document):
-    """An operator allows the changes that the brake holds back: those from before this was written."""
+    """Releases the changes that the brake held when an operator wrote this object."""
 
     kind: ClassVar[str] = "agreement"
 
@@ -70,7 +70,7 @@ class BrakeRelease(Document):
 
 
 class ClusterNode(Document):
-    """A node of several that share their documents: written when the first replica joins, and when others do.
+    """One of several nodes that share a configuration. A single node has no such object until a replica joins.
 
     Its name is that of the location it checks from.
     """

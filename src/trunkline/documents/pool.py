@@ -69,7 +69,7 @@ Seconds = Annotated[float, Field(strict=True, ge=0, le=253_402_300_799, allow_in
 
 
 class Override(Document):
-    """Has the name of its address. While it exists, health checks do not decide whether the address is used."""
+    """Forces the state of the address of the same name: health checks no longer decide whether it is used."""
 
     kind: ClassVar[str] = "override"
 
