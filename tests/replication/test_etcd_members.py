@@ -38,7 +38,7 @@ async def client(etcd: str, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Et
 
 async def test_next_member_is_asked_while_one_is_silent(client: EtcdClient) -> None:
     key = f"/{uuid4()}"
-    assert (await client.transact(Transaction({key: 0}, {key: b"value"}, key))).made
+    assert (await client.transact(Transaction({key: 0}, {key: b"value"}, key))).committed_at
     assert (await client.get(key)).value == b"value"
 
 

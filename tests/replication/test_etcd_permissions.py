@@ -97,7 +97,7 @@ async def test_refused_compaction_is_a_node_problem_until_the_user_may_compact(
         return True
 
     with monkeypatch.context() as patch:
-        patch.setattr(store.source.shared, "is_large", is_large)
+        patch.setattr(store.source.shared.checkpoints, "is_database_large", is_large)
         await write(store, 4)
         await store.source.limit_log()
     assert (await store.source.shared.checkpoints.last()).revision == 3, "another checkpoint would only take more space"

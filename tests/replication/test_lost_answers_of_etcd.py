@@ -129,7 +129,7 @@ async def test_refused_write_is_not_made_later_by_a_member_that_hung(
     monkeypatch.setattr(client, "transact", hang)
     with pytest.raises(Unreachable):
         await log.append(write(2, 2), None, first)
-    assert not (await transact(*waiting)).made
+    assert not (await transact(*waiting)).committed_at
     assert (await log.head()).revision == 1
     await log.close()
 

@@ -4,11 +4,8 @@ from __future__ import annotations
 
 import os
 import pwd
-import shutil
 import sys
 import sysconfig
-import tempfile
-from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
@@ -16,15 +13,6 @@ import pytest
 from trunkline import __file__ as program
 
 NOBODY = pwd.getpwnam("nobody").pw_uid
-
-
-@pytest.fixture
-def folder() -> Iterator[Path]:
-    """A folder that every user can reach, unlike those of pytest."""
-    folder = Path(tempfile.mkdtemp())
-    folder.chmod(0o755)
-    yield folder
-    shutil.rmtree(folder)
 
 
 def make_readable(path: str) -> bool:

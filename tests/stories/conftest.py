@@ -1,6 +1,9 @@
 """The tutorial, running: its servers, a node, and the example configuration."""
 
+import shutil
+import tempfile
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 
@@ -29,3 +32,12 @@ def healthy(tutorial: Tutorial) -> Iterator[Tutorial]:
     """Every client is answered with its own carrier's server, before the test and after it."""
     yield tutorial
     tutorial.restore()
+
+
+@pytest.fixture
+def folder() -> Iterator[Path]:
+    """A folder that every user can reach, unlike those of pytest."""
+    folder = Path(tempfile.mkdtemp())
+    folder.chmod(0o755)
+    yield folder
+    shutil.rmtree(folder)

@@ -18,7 +18,7 @@ import dns.message
 import pytest
 from veth import CLIENT, SERVER, Pair
 
-from tests.stories.as_nobody import NOBODY, command, folder, rights, threads_run_as_nobody  # noqa: F401 (a fixture)
+from tests.stories.as_nobody import NOBODY, command, rights, threads_run_as_nobody
 from tests.stories.one_name import DOCUMENTS, NAME, query
 from tests.stories.one_name import SERVER as ANSWER
 from tests.stories.programs import Program, running_program
@@ -79,7 +79,7 @@ def has_filter(pair: Pair) -> bool:
     return "xdp" in pair.server.ip(f"link show {SERVER.interface}")
 
 
-def test_without_privileges_it_is_replaced_without_loss_and_leaves_no_filter(pair: Pair, folder: Path) -> None:  # noqa: F811
+def test_without_privileges_it_is_replaced_without_loss_and_leaves_no_filter(pair: Pair, folder: Path) -> None:
     with running(folder / "state", "--user", "nobody") as node:
         assert node.log_lines("AF_XDP is attached to server0 in native mode")
         with ExitStack() as stack:
@@ -99,7 +99,7 @@ def test_without_privileges_it_is_replaced_without_loss_and_leaves_no_filter(pai
         eventually(lambda: not has_filter(pair))
 
 
-def test_as_a_service_it_gives_up_capabilities_and_answers_what_waits_at_its_end(pair: Pair, folder: Path) -> None:  # noqa: F811
+def test_as_a_service_it_gives_up_capabilities_and_answers_what_waits_at_its_end(pair: Pair, folder: Path) -> None:
     (match,) = re.findall(r"^AmbientCapabilities=(.*)", DROP_IN.read_text(), re.MULTILINE)
     under = as_service(folder / "state", "+net_bind_service,+ipc_lock" + f" {match}".replace(" CAP_", ",+").lower())
     with running(folder / "state", under=under) as node:
@@ -125,7 +125,7 @@ def test_as_a_service_it_gives_up_capabilities_and_answers_what_waits_at_its_end
         assert not has_filter(pair)
 
 
-def test_without_the_capabilities_it_says_so_and_answers_through_sockets(pair: Pair, folder: Path) -> None:  # noqa: F811
+def test_without_the_capabilities_it_says_so_and_answers_through_sockets(pair: Pair, folder: Path) -> None:
     with running(folder / "state", under=as_service(folder / "state", "+net_bind_service")) as node:
         (line,) = eventually(lambda: node.log_lines("AF_XDP"))
         assert line.startswith("AF_XDP is not used on server0, so queries are answered through sockets: cannot ")
@@ -137,7 +137,7 @@ def test_without_the_capabilities_it_says_so_and_answers_through_sockets(pair: P
         assert (status.ready, status.dns_xdp, [problem.code for problem in status.problems]) == (True, (), ["xdp"])
 
 
-def test_the_log_says_why_the_driver_refused_native_mode(pair: Pair, folder: Path) -> None:  # noqa: F811
+def test_the_log_says_why_the_driver_refused_native_mode(pair: Pair, folder: Path) -> None:
     pair.client.ip(f"link set {CLIENT.interface} mtu 9000")  # too large for a native filter at the other end
     with running(folder / "state") as node:
         (line,) = node.log_lines("AF_XDP")
