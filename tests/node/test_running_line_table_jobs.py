@@ -36,9 +36,9 @@ async def test_any_file_name_is_accepted(tmp_path: Path) -> None:
 async def test_confirmation_for_a_replaced_table_is_refused(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         first = await wait_for_end(harness, await import_table(harness))
-        with pytest.raises(Conflict, match="another line table"):
+        with pytest.raises(Conflict, match="the line table has changed in the meantime"):
             await roll_back_table(harness.node, by="a test", why="", follows=first.request.follows)
-        with pytest.raises(Conflict, match="another line table"):
+        with pytest.raises(Conflict, match="the line table has changed in the meantime"):
             start(harness.node, JobRequest("remove", "mine", follows=first.request.follows))
         planned = await wait_for_end(harness, start(harness.node, JobRequest("diff", old="current", new="previous")))
         assert (await roll_back_table(harness.node, by="a test", why="", follows=planned.request.follows)).number == 0
