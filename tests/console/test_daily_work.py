@@ -255,6 +255,13 @@ def test_enter_takes_the_suggestion_for_words_in_any_order(
     expect(page).to_have_url(re.compile("name=gtm.example.com"))
 
 
+def test_options_that_arrive_after_the_typing_are_filtered(visit: Open, t: Translator) -> None:
+    """Typing opens the list, so its options cannot arrive earlier."""
+    page = visit("/probe?name=example.com")
+    page.get_by_role("combobox", name=t("Domain name")).fill("gt")
+    expect(page.get_by_role("option")).to_have_text(["gtm.example.com"])
+
+
 def test_the_first_setup_takes_chinese_commas_and_shows_mistakes_at_their_field(visit: Open, t: Translator) -> None:
     page = visit("/begin")
     page.get_by_role("button", name=t("Active-standby failover")).first.click()

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable, Mapping
+import json
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from contextlib import suppress
 from typing import Protocol, TypeVar
 
@@ -221,11 +222,21 @@ def search_select(ctx: PageContext, select: ui.select, kind: str) -> None:
         page = await ctx.statuses(STATUS_TYPES[kind], MAX_OFFERED_NAMES, order="key", contains=typed.strip())
         values = select.value if isinstance(select.value, list) else [select.value]
         selected = [value for value in values if value]
-        options = list(dict.fromkeys([*selected, *(row.name for row in page.rows)]))
+        matches = [row.name for row in page.rows]
+        options = list(dict.fromkeys([*selected, *matches]))
         if options != select.options:
             select.set_options(options)
+        if typed.strip():
+            _show_only(select, matches)
 
     select.on("popup-show", follow_typing(select, "input-value", update).request)
+
+
+def _show_only(select: ui.select, names: Sequence[str]) -> None:
+    """Hides the other options. When new options arrive, NiceGUI shows all of them, whatever the user has typed."""
+    is_match = f"(option) => {json.dumps(names)}.includes(option.label)"
+    script = f"if (select) select.filteredOptions = select.options.filter({is_match});"
+    select.client.run_javascript(f"Vue.nextTick(() => {{ const select = getElement({select.id}); {script} }})")
 
 
 def follow_typing(
