@@ -256,9 +256,11 @@ def test_enter_takes_the_suggestion_for_words_in_any_order(
 
 
 def test_options_that_arrive_after_the_typing_are_filtered(visit: Open, t: Translator) -> None:
-    """Typing opens the list, so its options cannot arrive earlier."""
-    page = visit("/probe?name=example.com")
-    page.get_by_role("combobox", name=t("Domain name")).fill("gt")
+    """No access domain contains the first name, so the match can only arrive after the typing."""
+    page = visit("/probe?name=www.example.org")
+    name = page.get_by_role("combobox", name=t("Domain name"))
+    name.click()
+    name.fill("gt")
     expect(page.get_by_role("option")).to_have_text(["gtm.example.com"])
 
 
