@@ -103,7 +103,7 @@ def results_by_location(address: AddressStatus) -> RenderableType:
     """The last result of each check of an address at each location."""
     result = output.table("monitor", "port", "location", "state", "since", "result")
     for task in address.tasks:
-        monitor = task.monitor
+        monitor = f"{task.monitor} at {task.endpoint}" if task.endpoint else task.monitor
         port = str(task.port or "")
         if not task.places:
             result.add_row(monitor, port, "", output.health_text(task.state), "", task.detail)

@@ -98,6 +98,8 @@ def results_of(addresses: Iterable[AddressStatus], id: DocumentId) -> list[Resul
         for task in address.tasks:
             if id == ("address", address.name):
                 monitor = f"{task.monitor}:{task.port}" if task.port else task.monitor
+                if task.endpoint:
+                    monitor += f" ({task.endpoint})"
                 results += [Result(monitor, report) for report in task.places]
             elif id == ("monitor", task.monitor):
                 results += [Result(address.name, report) for report in task.places]

@@ -31,8 +31,10 @@ from trunkline.console.parts.state import DISABLED, UNKNOWN, UP, chip, state_of
 from trunkline.console.parts.widgets import Text
 from trunkline.console.series_panels import draw_traffic, draw_uptime
 from trunkline.documents.document import Document
+from trunkline.documents.ip_text import join_host_port
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.pool import Address, Pool
+from trunkline.documents.reference import MonitorReference
 from trunkline.policies import find_policy
 from trunkline.results.documents import HistoryEntry
 from trunkline.results.status import AddressStatus, MonitorStatus
@@ -99,11 +101,17 @@ def draw_members(session: DraftSession, id: DocumentId) -> Update:
     return show
 
 
+def _checked_target(reference: MonitorReference) -> str:
+    """The endpoint and the port, as far as the reference names them."""
+    endpoint = reference.endpoint or ""
+    return join_host_port(endpoint, reference.port) if reference.port else endpoint
+
+
 def _notes(t: Translator, document: Document) -> dict[str, str]:
-    """Name of a member → its note: the port of a monitor, or the weight or lines that the pool's policy uses."""
+    """Name of a member → its note: what a monitor checks, or the weight or lines that the pool's policy uses."""
     match document:
         case Address():
-            return {member.monitor: f":{member.port}" if member.port else "" for member in document.monitors}
+            return {member.monitor: _checked_target(member) for member in document.monitors}
         case Pool() if find_policy(document.policy).by_weight:
             return {member.address: f"×{member.weight}" for member in document.addresses}
         case Pool() if find_policy(document.policy).by_line:

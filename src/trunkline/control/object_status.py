@@ -70,7 +70,8 @@ def address(node: Node, name: str) -> AddressStatus:
     document = config.addresses[name]
     held_reason = _held_reason(node, name)
     reason = several([status.reason, held_reason]) if held_reason else status.reason
-    tasks = tuple(_task(node, task) for task in tasks_of(document, config))
+    references = zip(tasks_of(document, config), document.monitors, strict=True)
+    tasks = tuple(_task(node, task, ref.endpoint) for task, ref in references)
     return AddressStatus(
         name=name,
         endpoint=document.endpoint,
@@ -234,7 +235,7 @@ def _held_reason(node: Node, name: str) -> Reason | None:
     return Reason("held_failing" if checked.health is Health.EXCEPTIONAL else "held_passing", cause=checked.reason)
 
 
-def _task(node: Node, task: Task) -> TaskStatus:
+def _task(node: Node, task: Task, endpoint: str | None) -> TaskStatus:
     now = time.time()
     verdict = node.health.verdict_at(task, now)
     reports = tuple(
@@ -243,7 +244,15 @@ def _task(node: Node, task: Task) -> TaskStatus:
     )
     since = max((report.since for report in reports if report.since), default=None)
     return TaskStatus(
-        task.monitor, task.port, str(verdict.state), verdict.detail, verdict.reason, since, verdict.stale, reports
+        task.monitor,
+        task.port,
+        str(verdict.state),
+        verdict.detail,
+        verdict.reason,
+        since,
+        verdict.stale,
+        reports,
+        endpoint,
     )
 
 

@@ -14,6 +14,7 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.dns_name import TYPOGRAPHIC_QUOTES, host_in_url
 from trunkline.documents.document import Document
+from trunkline.documents.endpoint import endpoint_type
 from trunkline.documents.field_problem import (
     FieldProblem,
     FieldProblems,
@@ -185,9 +186,10 @@ def _task_problems(field: str, ref: MonitorReference, monitor: Monitor, address:
         yield FieldProblem(f"{field}.port", reason)
     if monitor.takes_port and monitor.port_for(ref.port) is None:
         yield FieldProblem(f"{field}.port", Reason("port_missing", monitor=ref.monitor, protocol=monitor.protocol))
-    if address.type != "domain" and monitor.ip_version not in (None, address.type):
-        reason = Reason("other_ip_version", monitor=ref.monitor, version=monitor.ip_version, type=address.type)
-        yield FieldProblem(f"{field}.monitor", reason)
+    checked_type = endpoint_type(ref.endpoint or address.endpoint)
+    if checked_type != "domain" and monitor.ip_version not in (None, checked_type):
+        reason = Reason("other_ip_version", monitor=ref.monitor, version=monitor.ip_version, type=checked_type)
+        yield FieldProblem(f"{field}.endpoint" if ref.endpoint else f"{field}.monitor", reason)
 
 
 def _pool_problems(pool: Pool, config: Config, known_lines: Container[str]) -> FieldProblems:

@@ -9,6 +9,7 @@ from typing import Annotated, Any, ClassVar, Literal, TypeVar
 from pydantic import AfterValidator, Field, WrapValidator, model_validator
 
 from trunkline.documents.document import LineReference, Name, Part, Serial, Weight
+from trunkline.documents.endpoint import Endpoint
 from trunkline.documents.monitors.monitor import Port
 from trunkline.policies import all_policies, find_policy
 
@@ -65,6 +66,11 @@ class MonitorReference(Reference):
     monitor: Name = Field(description="the monitor's name")
     port: Port | None = Field(
         None, description="the port to check; default: the port of the monitor, then that of the protocol"
+    )
+    endpoint: Endpoint | None = Field(
+        None,
+        description="the IP address or domain name to check, as for a server behind NAT; default: the address's "
+        "endpoint. It is never used in answers",
     )
 
 

@@ -191,6 +191,12 @@ def tasks_of(address: Address, config: Config) -> tuple[Task, ...]:
     return tuple([Task(name, ref.monitor, monitors[ref.monitor].port_for(ref.port)) for ref in address.monitors])
 
 
+def checked_endpoints(address: Address, config: Config) -> dict[Task, str]:
+    """The endpoint that each task of an address checks: the one in its monitor reference, or else the address's."""
+    tasks = tasks_of(address, config)
+    return {task: ref.endpoint or address.endpoint for task, ref in zip(tasks, address.monitors, strict=True)}
+
+
 def address_status(address: Address, config: Config, verdicts: Verdicts) -> Status:
     """The status of an address. If lines differ, it includes the status for each line."""
     if not address.monitors:

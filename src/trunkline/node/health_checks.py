@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from trunkline.documents.config import Config, count_changes
 from trunkline.documents.failover_time import lasts
-from trunkline.health.availability import tasks_of
+from trunkline.health.availability import checked_endpoints
 from trunkline.health.health_state import ExpectedTask, HealthState
 from trunkline.health.observation import Report, Task
 from trunkline.probes.assignment import Assignment, assignments_of, changed_checks, expected_of
@@ -116,7 +116,9 @@ class HealthChecks:
         """The state of this node's checks of these addresses, and the reports of other locations on them."""
         config = self._assigned or Config()
         addresses = [config.addresses[name] for name in names if name in config.addresses]
-        endpoints = {task: address.endpoint for address in addresses for task in tasks_of(address, config)}
+        endpoints: dict[Task, str] = {}
+        for address in addresses:
+            endpoints |= checked_endpoints(address, config)
         tallies = {}
         for task, endpoint in endpoints.items():
             if tally := self.scheduler.tally_of(task, endpoint):

@@ -9,7 +9,7 @@ from trunkline.documents.config import Config, differences
 from trunkline.documents.failover_time import lasts
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address
-from trunkline.health.availability import tasks_of
+from trunkline.health.availability import checked_endpoints
 from trunkline.health.by_line import ByLine, locations_by_line
 from trunkline.health.health_state import ExpectedTask
 from trunkline.health.line_verdicts import LineRules
@@ -35,10 +35,10 @@ def assignments_of(config: Config, location: str, names: Iterable[str] | None = 
     """
     assignments = {}
     for address in _addresses(config, names):
-        for task in tasks_of(address, config):
+        for task, endpoint in checked_endpoints(address, config).items():
             monitor = config.monitors[task.monitor]
             if runs_at(monitor, location):
-                assignments[task] = Assignment(monitor, address.endpoint)
+                assignments[task] = Assignment(monitor, endpoint)
     return assignments
 
 
@@ -73,9 +73,9 @@ def expected_of(config: Config, local_location: str, names: Iterable[str] | None
     }
     expected = {}
     for address in _addresses(config, names):
-        for task in tasks_of(address, config):
+        for task, endpoint in checked_endpoints(address, config).items():
             common = by_monitor[task.monitor]
-            request = address.endpoint, task.port, common.request
+            request = endpoint, task.port, common.request
             expected[task] = ExpectedTask(
                 common.failure_rate, common.places, common.runs_here, request, common.keeps_tie, common.by_line
             )

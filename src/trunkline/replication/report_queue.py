@@ -10,6 +10,7 @@ from dataclasses import replace
 
 from trunkline.documents.config import Config
 from trunkline.documents.failover_time import lasts
+from trunkline.health.availability import checked_endpoints
 from trunkline.health.observation import Report, Task
 from trunkline.node.node import Node
 from trunkline.probes.agent_protocol import MAX_REPORTS, CheckReport, Reports
@@ -48,11 +49,12 @@ class ReportQueue:
         by_location: dict[str, list[CheckReport]] = defaultdict(list)
         for (location, task), report in self._reports.items():
             address = config.addresses.get(task.address)
+            endpoint = checked_endpoints(address, config).get(task) if address else None
             expires = _expiry_at_others(report, config)
             counts = expires > now or _may_still_decide(report, config, now)
-            if address and counts and len(by_location[location]) < MAX_REPORTS:
+            if endpoint and counts and len(by_location[location]) < MAX_REPORTS:
                 sent = replace(report, expires=expires)
-                by_location[location].append(CheckReport.of(sent, address.endpoint, now, with_reason=True))
+                by_location[location].append(CheckReport.of(sent, endpoint, now, with_reason=True))
         self._reports.clear()
         self.due.clear()
         return tuple(Reports(place=location, reports=tuple(sent)) for location, sent in by_location.items() if sent)

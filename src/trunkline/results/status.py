@@ -31,7 +31,8 @@ class LocationReport:
 class TaskStatus:
     """A health check: one monitor on one address; `since` is None before the first result.
 
-    `places` has the reports of all locations that have sent one, by name.
+    `places` has the reports of all locations that have sent one, by name. `endpoint` is what the check connects
+    to; None if that is the endpoint of the address.
     """
 
     monitor: str
@@ -42,6 +43,7 @@ class TaskStatus:
     since: float | None
     stale: bool
     places: tuple[LocationReport, ...]
+    endpoint: str | None = None
 
 
 @dataclass(frozen=True)

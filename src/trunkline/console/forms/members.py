@@ -143,7 +143,18 @@ class MemberTable:
         if has_weights:
             self._number(reference, "weight", self._t("Weight"), 1)
         if self._kind == "monitor":
+            self._draw_endpoint(reference)
             self._number(reference, "port", self._t("Port"), None)
+
+    def _draw_endpoint(self, reference: Reference) -> None:
+        def update(typed: str | None) -> None:
+            reference.pop("endpoint", None)
+            if typed and typed.strip():
+                reference["endpoint"] = typed.strip()
+            self._form.changed()
+
+        endpoint = ui.input(self._t("Check another address"), value=reference.get("endpoint", ""))
+        endpoint.on_value_change(lambda event: update(event.value)).props("autocomplete=off").classes("member-endpoint")
 
     def _number(self, reference: Reference, name: str, label: str, default: int | None) -> None:
         def update(value: float | None) -> None:

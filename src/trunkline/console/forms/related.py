@@ -86,12 +86,12 @@ class RelatedDocuments:
 
     def defaults(self, kind: str, owner: Values) -> Values:
         """The initial content of a new document in `owner`. A pool gets the type of the answers, and an address gets
-        the monitors of the last address in the list."""
+        the monitors of the last address in the list, which then check the new address itself."""
         if kind == "pool":
             return {"type": {"A": "IPv4", "AAAA": "IPv6", "CNAME": "domain"}[owner.get("type", "A")]}
         addresses = references("pool", owner) if kind == "address" else ()
         last = self.document(addresses[-1]) if addresses else None
-        return last.model_dump(mode="json", include={"monitors"}) if last else {}
+        return last.model_dump(mode="json", include={"monitors": {"__all__": {"monitor", "port"}}}) if last else {}
 
     def name_of(self, kind: str, entered: str, owner: Values) -> str:
         """The name of the document that the user means. An unknown IP address becomes a new address in `owner`."""

@@ -15,6 +15,7 @@ FIELDS = {
     "weight": "权重",
     "lines": "线路",
     "port": "端口",
+    "endpoint": "地址",
     # Overrides and maintenance
     "state": "状态",
     "reason": "原因",

@@ -167,6 +167,7 @@ WORDS = {
     "Status set by hand": "手动状态",
     "Ping": "Ping",
     "Port": "端口",
+    "Check another address": "检查另一个地址",
     "empty: the usual one": "留空：协议的默认端口",
     "Path": "路径",
     "Host name": "主机名",
