@@ -52,3 +52,7 @@ def test_recent_digests_include_those_of_a_server_that_fails_again_and_again() -
     assert "down" in recent
     recent.add("changed", 24)
     assert [digest in recent for digest in ("up", "down", "changed", "never seen")] == [False, False, True, False]
+
+
+def test_the_digest_is_the_one_that_released_nodes_compute() -> None:
+    assert AnswersDigest().of(snapshot(b"\1a\0")) == "7844226c1e4fc6e7"

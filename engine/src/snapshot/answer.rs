@@ -1,6 +1,7 @@
 //! Precomputed answers, and the selection of records for one query.
 
 use std::collections::HashSet;
+use std::ops::Range;
 
 use crate::error::Unreadable;
 use crate::rng::Rng;
@@ -38,19 +39,18 @@ impl Records {
 
     /// The bytes of each record.
     pub fn iter(&self) -> impl Iterator<Item = &[u8]> + '_ {
-        let mut rest = &self.bytes[..];
-        std::iter::from_fn(move || {
-            let length = data_length(rest.first_chunk()?);
-            let (record, after) = rest.split_at_checked(RECORD_HEAD_LENGTH + length)?;
-            rest = after;
-            Some(record)
-        })
+        split_records(&self.bytes)
     }
+}
 
-    /// The records in `span`, which may wrap around from the last record to the first.
-    fn span(&self, span: Span) -> impl Iterator<Item = &[u8]> + '_ {
-        self.iter().skip(span.start).chain(self.iter()).take(span.count)
-    }
+/// The bytes of each record in a sequence of records.
+fn split_records(mut rest: &[u8]) -> impl Iterator<Item = &[u8]> {
+    std::iter::from_fn(move || {
+        let length = data_length(rest.first_chunk()?);
+        let (record, after) = rest.split_at_checked(RECORD_HEAD_LENGTH + length)?;
+        rest = after;
+        Some(record)
+    })
 }
 
 /// Type, class, TTL, and length of the data.
@@ -85,6 +85,17 @@ struct Span {
     count: usize,
 }
 
+impl Span {
+    /// A whole list of this length, rotated by the number of earlier queries.
+    fn rotated(length: usize, rotation: u32) -> Self {
+        let start = match rotation as usize % length.max(1) {
+            0 => 0,
+            rotated => length - rotated,
+        };
+        Self { start, count: length }
+    }
+}
+
 impl Draw {
     /// Selects by weight, with one weight for each item of the list.
     pub fn by_weight(weights: impl Iterator<Item = u32>) -> Self {
@@ -98,10 +109,7 @@ impl Draw {
     fn select(&self, length: usize, rotation: u32, rng: &mut Rng) -> Span {
         let (start, count) = match self {
             Self::All => (0, length),
-            Self::Rotate => match rotation as usize % length.max(1) {
-                0 => (0, length),
-                rotated => (length - rotated, length),
-            },
+            Self::Rotate => return Span::rotated(length, rotation),
             Self::Weight(sums) => {
                 let point = rng.below(sums.last().copied().unwrap_or(0));
                 (sums.partition_point(|&sum| sum <= point), 1)
@@ -114,12 +122,66 @@ impl Draw {
 /// The records of one pool.
 #[derive(Debug)]
 pub struct Group {
-    /// How a query selects from the records.
+    /// How a query selects from the members.
     pub draw: Draw,
     /// The records; never empty.
     pub records: Records,
     /// The records are CNAMEs although the query asks for another type: it is a pool of domain names.
     pub cname: bool,
+    /// The records of each member, if a query gets one member. Empty if each record is a member.
+    members: Box<[Member]>,
+}
+
+/// The records of a member of a group.
+#[derive(Debug)]
+struct Member {
+    /// Where they are in the bytes of the group's records.
+    bytes: Range<usize>,
+    count: usize,
+}
+
+impl Group {
+    /// A group in which each record is a member.
+    pub fn new(draw: Draw, records: Records, cname: bool) -> Self {
+        Self {
+            draw,
+            records,
+            cname,
+            members: Box::default(),
+        }
+    }
+
+    /// A group of which a query gets all records of one member. `sizes` has the number of records of each member.
+    pub fn of_members(draw: Draw, records: Records, sizes: &[u16]) -> Self {
+        let mut lengths = records.iter().map(<[u8]>::len);
+        let mut end = 0;
+        let members = sizes.iter().map(move |&size| {
+            let count = usize::from(size);
+            let start = end;
+            end += lengths.by_ref().take(count).sum::<usize>();
+            Member {
+                bytes: start..end,
+                count,
+            }
+        });
+        Self {
+            members: members.collect(),
+            ..Self::new(draw, records, false)
+        }
+    }
+
+    /// The records for one query. The records of a member rotate.
+    #[inline(always)]
+    fn select<'a>(&'a self, rotation: u32, rng: &mut Rng) -> impl Iterator<Item = &'a [u8]> + use<'a> {
+        let mut bytes = &self.records.bytes[..];
+        let mut span = self.draw.select(self.records.count(), rotation, rng);
+        if let Some(member) = self.members.get(span.start) {
+            bytes = &bytes[member.bytes.clone()];
+            span = Span::rotated(member.count, rotation);
+        }
+        let from_start = split_records(bytes).skip(span.start);
+        from_start.chain(split_records(bytes)).take(span.count)
+    }
 }
 
 /// The answer for a client class.
@@ -232,10 +294,7 @@ impl<'a> Selection<'a> {
         (0..span.count)
             .map(move |step| &groups[(span.start + step) % groups.len()])
             .filter(move |group| group.cname == cname)
-            .flat_map(move |group| {
-                let span = group.draw.select(group.records.count(), rotation, rng);
-                group.records.span(span)
-            })
+            .flat_map(move |group| group.select(rotation, rng))
             .filter(move |record| {
                 if !overlaps {
                     return true;
@@ -257,11 +316,8 @@ mod tests {
 
     fn group(draw: Draw, addresses: &[u8]) -> Group {
         let rdatas: Vec<[u8; 4]> = addresses.iter().map(|&last| [192, 0, 2, last]).collect();
-        Group {
-            draw,
-            records: Records::new(kind::A, 60, rdatas.iter().map(|r| &r[..])).unwrap(),
-            cname: false,
-        }
+        let records = Records::new(kind::A, 60, rdatas.iter().map(|r| &r[..])).unwrap();
+        Group::new(draw, records, false)
     }
 
     fn selection(answer: &Answer, rotation: u32) -> Vec<u8> {

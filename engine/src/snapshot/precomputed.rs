@@ -47,6 +47,8 @@ pub struct Inline {
 #[derive(Debug)]
 pub struct Heap {
     record: RecordHead,
+    /// The heads of answers whose TTL differs from that in `record`.
+    own_heads: Box<[RecordHead]>,
     slots: Box<[Slot]>,
     data: Box<[u8]>,
     drawn: Box<[Answer]>,
@@ -59,6 +61,13 @@ pub struct Heap {
 enum Slot {
     /// Records to copy. With `count` 0 there is no answer.
     Data { first: u32, count: u32, rotated: bool },
+    /// Records to copy, with an index into `own_heads`.
+    OwnHead {
+        first: u32,
+        count: u16,
+        rotated: bool,
+        head: u16,
+    },
     /// An index into `drawn`.
     Draw(u32),
 }
@@ -158,28 +167,34 @@ impl Inline {
 
 impl Heap {
     fn records(&self, number: usize, max_count: usize) -> Option<PrecomputedRecords<'_>> {
-        let Slot::Data {
-            first,
-            count,
-            rotated,
-        } = self.slots[number]
-        else {
-            return None;
+        let (head, first, count, rotated) = match self.slots[number] {
+            Slot::Data {
+                first,
+                count,
+                rotated,
+            } => (&self.record, first, count, rotated),
+            Slot::OwnHead {
+                first,
+                count,
+                rotated,
+                head,
+            } => (
+                self.own_heads.get(usize::from(head))?,
+                first,
+                count.into(),
+                rotated,
+            ),
+            Slot::Draw(_) => return None,
         };
         let first = first as usize;
-        PrecomputedRecords::new(
-            &self.record,
-            &self.data,
-            first..first + count as usize,
-            rotated,
-            max_count,
-        )
+        let range = first..first + count as usize;
+        PrecomputedRecords::new(head, &self.data, range, rotated, max_count)
     }
 
     fn drawn(&self, number: u16) -> Option<&Answer> {
         match self.slots[usize::from(number)] {
             Slot::Draw(at) => self.drawn.get(at as usize),
-            Slot::Data { .. } => None,
+            Slot::Data { .. } | Slot::OwnHead { .. } => None,
         }
     }
 }
@@ -188,6 +203,7 @@ impl Heap {
 #[derive(Debug, Default)]
 pub struct Builder {
     record: RecordHead,
+    own_heads: Vec<RecordHead>,
     slots: Vec<Slot>,
     data: Vec<u8>,
     drawn: Vec<Answer>,
@@ -221,7 +237,7 @@ impl Builder {
     }
 
     /// Adds an answer whose records have the same head, and data of the same length. Returns nothing, and
-    /// adds nothing, if the data is empty, or if earlier answers have another head.
+    /// adds nothing, if the data is empty, or if earlier answers have data of another length.
     pub fn add_uniform<'r>(
         &mut self,
         record: RecordHead,
@@ -231,18 +247,30 @@ impl Builder {
         if self.data.is_empty() {
             self.record = record;
         }
-        if record != self.record || data_length(&record) == 0 {
+        if data_length(&record) != data_length(&self.record) || data_length(&record) == 0 {
             return None;
         }
         let first = self.records();
         for rdata in rdatas {
             self.data.extend_from_slice(rdata);
         }
-        self.slots.push(Slot::Data {
-            first,
-            count: self.records() - first,
-            rotated,
-        });
+        let count = self.records() - first;
+        if record == self.record {
+            self.slots.push(Slot::Data {
+                first,
+                count,
+                rotated,
+            });
+        } else {
+            // The format has 16 bits for the number of answers, and for the number of records in a list.
+            self.slots.push(Slot::OwnHead {
+                first,
+                count: count as u16,
+                rotated,
+                head: self.own_heads.len() as u16,
+            });
+            self.own_heads.push(record);
+        }
         Some(())
     }
 
@@ -254,6 +282,7 @@ impl Builder {
             Some(inline) => Precomputed::Inline(inline),
             None => Precomputed::Heap(Arc::new(Heap {
                 record: self.record,
+                own_heads: mem::take(&mut self.own_heads).into(),
                 slots: self.slots[..].into(),
                 data: self.data[..].into(),
                 has_alias: self.drawn.iter().any(Answer::is_alias),
@@ -282,11 +311,7 @@ mod tests {
     fn answer(draw: Draw, first: u8, count: u8) -> Answer {
         let rdatas: Vec<[u8; 4]> = (first..first + count).map(|last| [192, 0, 2, last]).collect();
         let records = Records::new(kind::A, 60, rdatas.iter().map(|rdata| &rdata[..])).unwrap();
-        let group = (count > 0).then_some(Group {
-            draw,
-            records,
-            cname: false,
-        });
+        let group = (count > 0).then_some(Group::new(draw, records, false));
         Answer::new(Draw::All, group.into_iter().collect())
     }
 

@@ -334,14 +334,16 @@ def answer_of(choice: Choice, *, names_apart: bool) -> Answer:
     groups = [_group(pool, names_apart) for pool in choice.pools]
     if len(groups) > 1:
         if choice.draw is Draw.WEIGHT:
-            return Answer(Draw.WEIGHT, tuple(groups), tuple(pool.weight for pool in choice.pools))
+            return Answer(Draw.WEIGHT, tuple(groups), tuple(pool.weight for pool in choice.pools), choice.ttl)
         groups = _each_record_once(groups)
-    return Answer(choice.draw if len(groups) > 1 else Draw.ALL, tuple(groups))
+    return Answer(choice.draw if len(groups) > 1 else Draw.ALL, tuple(groups), (), choice.ttl)
 
 
 def _group(pool: ChosenPool, names_apart: bool) -> Group:
     """The records of a pool, whose members all have the same type. With a single address, the draw does not matter."""
     addresses = pool.addresses
+    if any(address.records for address in addresses):
+        return _flattened_group(pool)
     first_endpoint = addresses[0].endpoint
     is_cname = names_apart and endpoint_type(first_endpoint) == "domain"
     if len(addresses) == 1:
@@ -349,6 +351,18 @@ def _group(pool: ChosenPool, names_apart: bool) -> Group:
     rdatas = tuple([endpoint_to_wire(address.endpoint) for address in addresses])
     weights = tuple([address.weight for address in addresses]) if pool.draw is Draw.WEIGHT else ()
     return Group(pool.draw, rdatas, weights, is_cname)
+
+
+def _flattened_group(pool: ChosenPool) -> Group:
+    """The records of a pool with a flattened name, which is one member however many IP addresses it has."""
+    addresses = pool.addresses
+    rdatas = [endpoint_to_wire(endpoint) for address in addresses for endpoint in address.answered]
+    if pool.draw is Draw.WEIGHT and len(addresses) > 1:
+        weights = tuple([address.weight for address in addresses])
+        sizes = tuple([len(address.answered) for address in addresses])
+        return Group(pool.draw, tuple(rdatas), weights, sizes=sizes)
+    distinct = tuple(dict.fromkeys(rdatas))
+    return Group(Draw.ROTATE if len(distinct) > 1 else Draw.ALL, distinct)
 
 
 def _each_record_once(groups: Iterable[Group]) -> list[Group]:

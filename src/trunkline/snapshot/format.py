@@ -73,6 +73,18 @@ class _Step:
     GROUPED_PLAN = b"\x0e"
 
 
+class _Form:
+    """The first byte of a group."""
+
+    RECORDS = b"\x00"
+    CNAMES = b"\x01"
+    MEMBERS = b"\x02"
+
+
+_OWN_TTL = b"\x80"
+"""The first byte of an answer that has its own TTL."""
+
+
 def whole(snapshot: Snapshot) -> Change:
     """The change from an empty snapshot."""
     return Change(
@@ -215,13 +227,20 @@ def _plan(plan: Plan) -> bytes:
 
 def _answer(answer: Answer) -> bytes:
     head = _list(answer.draw, len(answer.groups), answer.weights)
+    if answer.ttl is not None:
+        head = _OWN_TTL + _U32.pack(answer.ttl) + head
     return head + b"".join(map(_group, answer.groups))
 
 
 def _group(group: Group) -> bytes:
-    head = _list(group.draw, len(group.rdatas), group.weights)
-    is_cname = b"\x01" if group.cname else b"\x00"
-    return is_cname + head + _rdatas(group.rdatas)
+    head = _list(group.draw, len(group.sizes or group.rdatas), group.weights)
+    if not group.sizes:
+        form = _Form.CNAMES if group.cname else _Form.RECORDS
+        return form + head + _rdatas(group.rdatas)
+    if group.cname or sum(group.sizes) != len(group.rdatas):
+        raise SnapshotUnreadable("the sizes of a group's members do not fit its records")
+    sizes = struct.pack(f"<{len(group.sizes)}H", *group.sizes)
+    return _Form.MEMBERS + head + sizes + _rdatas(group.rdatas)
 
 
 def _list(draw: Draw, length: int, weights: tuple[int, ...]) -> bytes:

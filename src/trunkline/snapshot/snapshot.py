@@ -21,22 +21,38 @@ from trunkline.policies.policy import Draw as Draw
 class Group(NamedTuple):
     """The records of one pool in an answer, and how a query selects from them.
 
-    `weights` is as long as `rdatas` if `draw` is WEIGHT, else empty. With `cname`, the rdatas are names although the
-    query asks for addresses: the answer is then one CNAME (a pool of domain names).
+    `weights` has the weight of each member if `draw` is WEIGHT, else it is empty. `sizes` then has the number of rdatas
+    of each member; it is empty if each has one. With `cname`, the rdatas are names although the query asks for
+    addresses: the answer is then one CNAME (a pool of domain names).
     """
 
     draw: Draw
     rdatas: tuple[bytes, ...]
     weights: tuple[int, ...] = ()
     cname: bool = False
+    sizes: tuple[int, ...] = ()
+
+    def __repr__(self) -> str:
+        """Without optional fields that are unused: nodes compare digests of this text, also with earlier releases."""
+        optional = f", sizes={self.sizes}" if self.sizes else ""
+        return f"Group(draw={self.draw!r}, rdatas={self.rdatas}, weights={self.weights}, cname={self.cname}{optional})"
 
 
 class Answer(NamedTuple):
-    """The answer for a client class: one group per pool, and how a query selects from them."""
+    """The answer for a client class: one group per pool, and how a query selects from them.
+
+    `ttl` counts if it is lower than the TTL of the steered name.
+    """
 
     draw: Draw
     groups: tuple[Group, ...]
     weights: tuple[int, ...] = ()
+    ttl: int | None = None
+
+    def __repr__(self) -> str:
+        """Without optional fields that are unused: nodes compare digests of this text, also with earlier releases."""
+        optional = "" if self.ttl is None else f", ttl={self.ttl}"
+        return f"Answer(draw={self.draw!r}, groups={self.groups}, weights={self.weights}{optional})"
 
 
 @dataclass(frozen=True, slots=True)

@@ -65,13 +65,27 @@ def divide(counts: Counts, compiled: Compiled, table: LineTable) -> Divided:
 
 def shares(choice: Choice) -> tuple[Share, ...]:
     """How often each address comes first. Records that are given for the case that all is down have no share."""
-    pools = choice.pools if choice.draw is Draw.WEIGHT else _each_endpoint_once(choice.pools)
-    address_shares = []
+    pools = [_each_record_apart(pool) for pool in choice.pools]
+    if choice.draw is not Draw.WEIGHT:
+        pools = _each_endpoint_once(pools)
+    parts: defaultdict[tuple[str, str], float] = defaultdict(float)
     for pool, pool_part in zip(pools, _parts(choice.draw, pools), strict=True):
         for address, address_part in zip(pool.addresses, _parts(pool.draw, pool.addresses), strict=True):
             if address.name:
-                address_shares.append(Share(pool.name, address.name, pool_part * address_part))
-    return tuple(address_shares)
+                parts[pool.name, address.name] += pool_part * address_part
+    return tuple(Share(pool_name, address_name, part) for (pool_name, address_name), part in parts.items())
+
+
+def _each_record_apart(pool: ChosenPool) -> ChosenPool:
+    """The pool with a member for each IP address of its flattened names, if all its records rotate."""
+    is_drawn = pool.draw is Draw.WEIGHT and len(pool.addresses) > 1
+    if is_drawn or not any(address.records for address in pool.addresses):
+        return pool
+    by_endpoint: dict[str, ChosenAddress] = {}
+    for address in pool.addresses:
+        for endpoint in address.answered:
+            by_endpoint.setdefault(endpoint, ChosenAddress(address.name, endpoint, address.weight))
+    return pool._replace(draw=Draw.ROTATE, addresses=tuple(by_endpoint.values()))
 
 
 def _parts(draw: Draw, members: Sequence[ChosenPool | ChosenAddress]) -> list[float]:
@@ -81,7 +95,7 @@ def _parts(draw: Draw, members: Sequence[ChosenPool | ChosenAddress]) -> list[fl
     return [weight / total for weight in weights]
 
 
-def _each_endpoint_once(pools: Sequence[ChosenPool]) -> Sequence[ChosenPool]:
+def _each_endpoint_once(pools: list[ChosenPool]) -> list[ChosenPool]:
     """The pools without the addresses that earlier pools always return, as in `answer_of`."""
     if len(pools) == 1:
         return pools

@@ -126,11 +126,12 @@ def _record_set(domain: AccessDomain, choice: Choice) -> RecordSet | None:
     if choice.draw is Draw.FAIL:
         return None
     pool = _heaviest(choice.pools) if choice.draw is Draw.WEIGHT else choice.pools[0]
-    if endpoint_type(pool.addresses[0].endpoint) == "domain":
+    ttl = choice.answered_ttl(domain.ttl)
+    if endpoint_type(pool.addresses[0].answered[0]) == "domain":
         address = _heaviest(pool.addresses) if pool.draw is Draw.WEIGHT else pool.addresses[0]
-        return RecordSet(int(RdataType.CNAME), domain.ttl, (endpoint_to_wire(address.endpoint),))
+        return RecordSet(int(RdataType.CNAME), ttl, (endpoint_to_wire(address.endpoint),))
     endpoints = [endpoint for endpoint in choice.endpoints if endpoint_type(endpoint) != "domain"]
-    return RecordSet(int(RdataType[domain.type]), domain.ttl, tuple(map(endpoint_to_wire, endpoints)))
+    return RecordSet(int(RdataType[domain.type]), ttl, tuple(map(endpoint_to_wire, endpoints)))
 
 
 def _heaviest(members: Iterable[Weighted]) -> Weighted:

@@ -33,11 +33,20 @@ ZONE_RECORDS = "zone_records"
 
 
 class ChosenAddress(NamedTuple):
-    """A chosen address with its weight. `name` is empty for a record from `all_down_records`."""
+    """A chosen address with its weight. `name` is empty for a record from `all_down_records`.
+
+    `records` are the distinct IP addresses that stand for `endpoint` if it is a flattened name.
+    """
 
     name: str
     endpoint: str
     weight: int
+    records: tuple[str, ...] = ()
+
+    @property
+    def answered(self) -> tuple[str, ...]:
+        """What an answer contains for this address: its `records`, or else its endpoint."""
+        return self.records or (self.endpoint,)
 
 
 class ChosenPool(NamedTuple):
@@ -76,6 +85,8 @@ class Choice:
 
     `down` has the unavailable addresses; None if they are not recorded. Apart from them, the choice depends only on the
     documents and the client's lines.
+
+    `ttl` is the TTL of these records if it is lower than the access domain's.
     """
 
     draw: Draw
@@ -85,6 +96,7 @@ class Choice:
     steps: tuple[Reason, ...]
     served: str | None = None
     down: Down | None = field(default=None, compare=False, repr=False)
+    ttl: int | None = None
 
     @property
     def rule_name(self) -> str:
@@ -102,8 +114,12 @@ class Choice:
     @property
     def endpoints(self) -> tuple[str, ...]:
         """All addresses that an answer can contain, without duplicates."""
-        endpoints = [address.endpoint for pool in self.pools for address in pool.addresses]
+        endpoints = [endpoint for pool in self.pools for address in pool.addresses for endpoint in address.answered]
         return tuple(dict.fromkeys(endpoints))
+
+    def answered_ttl(self, domain_ttl: int) -> int:
+        """The TTL in answers, for an access domain with this TTL."""
+        return domain_ttl if self.ttl is None else min(self.ttl, domain_ttl)
 
     @property
     def is_alias(self) -> bool:

@@ -7,7 +7,7 @@
 //!           3 put zone      name n:u32 (name n:u16 (type:u16 ttl:u32 rdatas)*)*
 //!           4 stop steering name type:u16
 //!           5 plan          n:u32 answer:u16*n line:u16*n m:u16 (length:u8 code)*m   numbered within the message
-//!           6 steer         name type:u16 ttl:u32 plan:u32 n:u16 (list group*)*
+//!           6 steer         name type:u16 ttl:u32 plan:u32 n:u16 answer*
 //!           7 options       extended-errors:u8 tcp-idle:u16 query-log:u32 n:u8 (16 bytes)*n
 //!                           nsid:text version:text hostname:text
 //!           8 limits        identical:u32 all:u32 slip:u32 connections:u32 per-network:u32 query-timeout:u16 n:u16
@@ -18,9 +18,12 @@
 //!          12 requests      kinds:u8                       the RequestKinds that Python answers
 //!          13 change zone   name n:u32 (name n:u16 (type:u16 ttl:u32 rdatas)*)*     names without records are removed
 //!          14 grouped plan  as 5, and group:u16*n          a scope ends where the group changes
+//! answer    (128 ttl:u32)? list group*                                     the lower TTL counts
 //! list      draw:u8 n:u16 weight:u32*n (if selected by weight)             draw: 0 all, 1 rotate, 2 by weight;
 //!                                                                          3 SERVFAIL, for an answer with n = 0
-//! group     cname:u8 list rdata*
+//! group     0 list rdata*                                                  each record is a member
+//!           1 list rdata*                                                  CNAMEs in place of the type
+//!           2 list size:u16*n rdata*                                       each member has `size` records
 //! rdatas    n:u16 rdata*
 //! rdata     length:u16 bytes
 //! name      length:u8 bytes

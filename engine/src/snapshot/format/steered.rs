@@ -19,6 +19,16 @@ mod draw {
     pub const FAIL: u8 = 3;
 }
 
+/// The first byte of a group.
+mod form {
+    pub const RECORDS: u8 = 0;
+    pub const CNAMES: u8 = 1;
+    pub const MEMBERS: u8 = 2;
+}
+
+/// The first byte of an answer that has its own TTL. No draw has this value.
+const OWN_TTL: u8 = 0x80;
+
 impl<'a> Reader<'a> {
     pub(super) fn steered(
         &mut self,
@@ -30,6 +40,7 @@ impl<'a> Reader<'a> {
         let ttl = self.ttl()?;
         let plan = self.known_plan(plans)?;
         for _ in 0..self.u16()? {
+            let ttl = self.answer_ttl(ttl)?;
             if self.simple_answer(kind, ttl, answers).is_none() {
                 answers.add(self.answer(kind, ttl)?);
             }
@@ -41,6 +52,15 @@ impl<'a> Reader<'a> {
     pub(super) fn known_plan<'p>(&mut self, plans: &'p [Arc<Plan>]) -> Result<&'p Arc<Plan>, Unreadable> {
         let unknown = || Unreadable::new("a steered name refers to a plan that is not in the message");
         plans.get(self.u32()? as usize).ok_or_else(unknown)
+    }
+
+    /// The TTL of the next answer: its own, if that is lower than the TTL of the name.
+    fn answer_ttl(&mut self, name_ttl: u32) -> Result<u32, Unreadable> {
+        let Some(rest) = self.rest.strip_prefix(&[OWN_TTL]) else {
+            return Ok(name_ttl);
+        };
+        self.rest = rest;
+        Ok(self.ttl()?.min(name_ttl))
     }
 
     /// Reads the most common form of answer without intermediate steps: a single group whose records have the
@@ -95,8 +115,9 @@ impl<'a> Reader<'a> {
 
     fn group(&mut self, kind: u16, ttl: u32) -> Result<Option<Group>, Unreadable> {
         let cname = match self.u8()? {
-            0 => false,
-            1 => true,
+            form::RECORDS => false,
+            form::CNAMES => true,
+            form::MEMBERS => return self.group_of_members(kind, ttl),
             _ => {
                 return Err(Unreadable::new(
                     "a group has neither CNAMEs nor the requested type",
@@ -107,7 +128,28 @@ impl<'a> Reader<'a> {
         let kind = if cname { kind::CNAME } else { kind };
         let records = self.records(kind, ttl, list.count)?;
         let draw = list.draw(0..list.count)?;
-        Ok((list.count > 0).then_some(Group { draw, records, cname }))
+        Ok((list.count > 0).then_some(Group::new(draw, records, cname)))
+    }
+
+    /// Reads a group whose members may have several records.
+    fn group_of_members(&mut self, kind: u16, ttl: u32) -> Result<Option<Group>, Unreadable> {
+        let list = self.list()?;
+        let draw = list.draw(0..list.count)?;
+        if !matches!(draw, Draw::Weight(_)) {
+            return Err(Unreadable::new(
+                "only members that are drawn by weight can have several records",
+            ));
+        }
+        let sizes = self.numbers(u32::from(list.count), u16::from_le_bytes)?;
+        if sizes.contains(&0) {
+            return Err(Unreadable::new("a member of a group has no records"));
+        }
+        let total = sizes
+            .iter()
+            .try_fold(0u16, |total, &size| total.checked_add(size));
+        let total = total.ok_or_else(|| Unreadable::new("a group has more than 65,535 records"))?;
+        let records = self.records(kind, ttl, total)?;
+        Ok((list.count > 0).then(|| Group::of_members(draw, records, &sizes)))
     }
 
     fn list(&mut self) -> Result<List, Unreadable> {

@@ -171,7 +171,10 @@ fn invalid_selections_are_refused() {
         (b"\x03\x01\x00\x00\x00\x01\x00\x04\x00aaaa", "without groups"),
         (b"\x00\x01\x00\x00\x03\x00\x00", "without groups"),
         (b"\x00\x01\x00\x00\x04\x00\x00", "selection 4"),
-        (b"\x00\x01\x00\x02\x00\x00\x00", "neither CNAMEs"),
+        (b"\x00\x01\x00\x03\x00\x00\x00", "neither CNAMEs"),
+        (b"\x00\x01\x00\x02\x01\x01\x00", "drawn by weight"),
+        (b"\x00\x01\x00\x02\x02\x01\x00\x01\0\0\0\0\0", "has no records"),
+        (b"\x80\xff\xff\xff\xff\x00\x00\x00", "TTL above"),
     ] {
         let reason = refused(&answered(1, answer));
         assert!(reason.contains(expected), "{answer:?}: {reason}");

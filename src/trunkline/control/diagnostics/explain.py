@@ -128,7 +128,7 @@ def _expected_answer(state: DecisionState, name: str, type_: str, client: str) -
     if decision is None:
         return DnsAnswer("", (), None, None, names)
     rcode = "SERVFAIL" if decision.choice.draw is Draw.FAIL else "NOERROR"
-    return DnsAnswer(rcode, decision.choice.endpoints, decision.domain.ttl, None, names)
+    return DnsAnswer(rcode, decision.choice.endpoints, decision.choice.answered_ttl(decision.domain.ttl), None, names)
 
 
 def _chain(config: Config, name: str, type_: str) -> list[str]:
