@@ -22,7 +22,7 @@ from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.settings import Settings
 from trunkline.engine import Engine
-from trunkline.health.availability import Verdicts
+from trunkline.health.address_status import Verdicts
 from trunkline.health.observation import Task
 from trunkline.health.tally import Verdict
 from trunkline.lines.embedded import embedded

@@ -18,7 +18,8 @@ from trunkline.documents.config import Config
 from trunkline.documents.contact_group import Channel, ContactGroup, Event
 from trunkline.documents.pool import Override
 from trunkline.documents.settings import AlertSettings, Settings
-from trunkline.health.availability import Availability, tasks_of
+from trunkline.health.address_status import tasks_of
+from trunkline.health.availability import Availability
 from trunkline.health.events import AlertReasons
 from trunkline.health.tally import UNKNOWN
 from trunkline.node.event_entries import alert_entry, alert_of

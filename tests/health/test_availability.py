@@ -25,16 +25,10 @@ from tests.support.random_configs import Situation, changes, downs, situations
 from trunkline.documents.config import affected_keys
 from trunkline.documents.document import Document
 from trunkline.documents.reference import Judgement
-from trunkline.health.availability import (
-    Availability,
-    DomainStatuses,
-    Health,
-    address_status,
-    domain_status,
-    pool_status,
-    tasks_of,
-)
+from trunkline.health.address_status import address_status, tasks_of
+from trunkline.health.availability import Availability, DomainStatuses, domain_status, pool_status
 from trunkline.health.observation import Task
+from trunkline.health.status import Health
 from trunkline.health.tally import Verdict
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState

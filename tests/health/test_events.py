@@ -12,7 +12,6 @@ from tests.support.given import address, addresses, config, domain, pool
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import Event
 from trunkline.documents.settings import Settings
-from trunkline.health.availability import Health
 from trunkline.health.events import (
     AlertReasons,
     Impact,
@@ -27,6 +26,7 @@ from trunkline.health.events import (
     recipients,
     users_of,
 )
+from trunkline.health.status import Health
 from trunkline.reasons.reason import text
 
 OK = Health.OK

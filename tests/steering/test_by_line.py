@@ -14,10 +14,11 @@ from trunkline.documents.line import CustomLine
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Settings
 from trunkline.engine import Engine
-from trunkline.health.availability import Availability, Health, domain_status
+from trunkline.health.availability import Availability, domain_status
 from trunkline.health.by_line import main_lines
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report
+from trunkline.health.status import Health
 from trunkline.lines.catalogue import chain
 from trunkline.lines.embedded import embedded
 from trunkline.probes.assignment import expected_of

@@ -28,7 +28,7 @@ from tests.support.given import (
 from tests.support.line_table import table
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
-from trunkline.health.availability import Health
+from trunkline.health.status import Health
 from trunkline.lines.catalogue import chain
 from trunkline.snapshot.compile import Compiler
 from trunkline.steering.choice import Choice, Draw

@@ -21,7 +21,8 @@ from trunkline.documents.settings import Settings
 from trunkline.documents.token import Role
 from trunkline.documents.warn import warn
 from trunkline.documents.zones.zone import Zone
-from trunkline.health.availability import Availability, tasks_of
+from trunkline.health.address_status import tasks_of
+from trunkline.health.availability import Availability
 from trunkline.health.observation import Task
 from trunkline.health.tally import Verdict
 from trunkline.lines.catalogue import ALIASES, catalogue

@@ -13,7 +13,7 @@ from trunkline.documents.access_domain import SteeringSettings
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, Event, Severity
 from trunkline.documents.line_names import lines_in
-from trunkline.health.availability import Availability, Health
+from trunkline.health.availability import Availability
 from trunkline.health.by_line import main_lines
 from trunkline.health.events import (
     MAX_LISTED_NAMES,
@@ -29,6 +29,7 @@ from trunkline.health.events import (
     recipients,
     users_of,
 )
+from trunkline.health.status import Health
 from trunkline.lines.catalogue import DEFAULT, chain
 from trunkline.reasons.reason import Reason
 from trunkline.results.answers import Incident

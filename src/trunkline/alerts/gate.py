@@ -14,8 +14,9 @@ from trunkline.alerts.text import Alert
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, Event, Severity
 from trunkline.documents.failover_time import detection_time
-from trunkline.health.availability import Availability, Health
+from trunkline.health.availability import Availability
 from trunkline.health.events import StatusChange, StatusRecord, SubjectKey, alert_event, in_maintenance, is_degraded
+from trunkline.health.status import Health
 from trunkline.reasons.reason import Reason
 
 _RECOVERIES = {"address": Event.ADDR_RESUME, "pool": Event.ADDR_POOL_AVAILABLE}

@@ -19,7 +19,7 @@ from trunkline.documents.index import REFERRER
 from trunkline.documents.line_names import code_of_line
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address, Override, Pool
-from trunkline.health.availability import Health, Status
+from trunkline.health.status import Health, Status
 from trunkline.lines.catalogue import DEFAULT, ancestors, canonical
 from trunkline.steering.choose import configured_lines
 

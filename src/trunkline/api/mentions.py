@@ -18,7 +18,7 @@ from trunkline.documents.line_names import names_of_line
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Pool
 from trunkline.documents.words import has_word
-from trunkline.health.availability import Status
+from trunkline.health.status import Status
 from trunkline.snapshot.compile import Compiled
 
 Mentions = Annotated[

@@ -19,7 +19,7 @@ from trunkline.control.status import status_counts
 from trunkline.control.traffic import present_loads
 from trunkline.documents.config import Config
 from trunkline.errors import NotReady
-from trunkline.health.availability import Status
+from trunkline.health.status import Status
 from trunkline.node.node import Node
 from trunkline.node.publisher import EngineState
 from trunkline.node.series_recorder import MAX_NAMES, traffic

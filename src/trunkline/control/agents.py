@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from trunkline.documents.failover_time import lasts
 from trunkline.documents.monitors.monitor import Location
 from trunkline.errors import DocumentError, NotFound, Problem
-from trunkline.health.availability import tasks_of
+from trunkline.health.address_status import tasks_of
 from trunkline.health.by_line import lines_of_location
 from trunkline.health.observation import Report
 from trunkline.node.node import Node

@@ -15,8 +15,9 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.failover_time import domain_failover
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address, Pool
-from trunkline.health.availability import Health, Status, tasks_of
+from trunkline.health.address_status import tasks_of
 from trunkline.health.observation import Task
+from trunkline.health.status import Health, Status
 from trunkline.health.tally import CANNOT_CHECK, UNKNOWN
 from trunkline.node.node import Node
 from trunkline.node.publisher import EngineState

@@ -19,7 +19,9 @@ from trunkline.documents.ip_text import join_host_port
 from trunkline.documents.kinds import SECTION_OF
 from trunkline.documents.pool import Address, Pool
 from trunkline.errors import NotReady
-from trunkline.health.availability import Availability, Health, Status, tasks_of
+from trunkline.health.address_status import tasks_of
+from trunkline.health.availability import Availability
+from trunkline.health.status import Health, Status
 from trunkline.node.node import Node
 from trunkline.node.publisher import EngineState
 from trunkline.probes.assignment import runs_at

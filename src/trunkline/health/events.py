@@ -14,8 +14,9 @@ from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, DOMAIN_EVENTS, Event
 from trunkline.documents.line_names import lines_in
 from trunkline.documents.settings import Settings
-from trunkline.health.availability import Availability, Health, Status
+from trunkline.health.availability import Availability
 from trunkline.health.by_line import ByLine, main_lines
+from trunkline.health.status import Health, Status
 from trunkline.lines.catalogue import chain
 from trunkline.reasons.reason import Reason
 

@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from trunkline.documents.config import Config, count_changes
 from trunkline.documents.failover_time import lasts
-from trunkline.health.availability import checked_endpoints
+from trunkline.health.address_status import checked_endpoints
 from trunkline.health.health_state import ExpectedTask, HealthState
 from trunkline.health.observation import Report, Task
 from trunkline.probes.assignment import Assignment, assignments_of, changed_checks, expected_of

@@ -32,7 +32,7 @@ from trunkline.documents.document import Document
 from trunkline.documents.staged import applies_later
 from trunkline.engine import Engine
 from trunkline.errors import NotFound, NotReady, Problem, StoreUnreadable
-from trunkline.health.availability import tasks_of
+from trunkline.health.address_status import tasks_of
 from trunkline.health.by_line import lines_of_location
 from trunkline.health.observation import Report
 from trunkline.line_tables.tables import LineTables

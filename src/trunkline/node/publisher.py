@@ -20,7 +20,9 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key, affected_names
 from trunkline.documents.pool import Address, Pool
 from trunkline.engine import Engine
-from trunkline.health.availability import Availability, DomainStatuses, Status, Verdicts
+from trunkline.health.address_status import Verdicts
+from trunkline.health.availability import Availability, DomainStatuses
+from trunkline.health.status import Status
 from trunkline.lines.custom_lines import apply_custom_lines
 from trunkline.lines.table import LineTable
 from trunkline.node.state_file import HealthChange

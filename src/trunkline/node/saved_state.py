@@ -11,8 +11,8 @@ from math import inf
 from pathlib import Path
 from typing import Any
 
-from trunkline.health.availability import Health, Status
 from trunkline.health.observation import Report, Task
+from trunkline.health.status import Health, Status
 from trunkline.health.tally import Tally
 from trunkline.line_tables.folder import EMBEDDED
 from trunkline.node.journal import Row

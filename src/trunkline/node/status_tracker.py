@@ -12,8 +12,9 @@ from typing import NamedTuple, cast
 from trunkline.documents.config import Config
 from trunkline.documents.index import names_by_kind
 from trunkline.documents.pool import Address, Pool
-from trunkline.health.availability import Availability, Status
+from trunkline.health.availability import Availability
 from trunkline.health.events import StatusChange, StatusRecord, Subject, SubjectKey, alert_event, in_maintenance
+from trunkline.health.status import Status
 from trunkline.health.tally import CANNOT_CHECK, UNKNOWN
 from trunkline.node.publisher import EngineUpdate
 from trunkline.results.answers import AnswerChange

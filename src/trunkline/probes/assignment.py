@@ -9,7 +9,7 @@ from trunkline.documents.config import Config, differences
 from trunkline.documents.failover_time import lasts
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address
-from trunkline.health.availability import checked_endpoints
+from trunkline.health.address_status import checked_endpoints
 from trunkline.health.by_line import ByLine, locations_by_line
 from trunkline.health.health_state import ExpectedTask
 from trunkline.health.line_verdicts import LineRules

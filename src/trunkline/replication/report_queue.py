@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from trunkline.documents.config import Config
 from trunkline.documents.failover_time import lasts
-from trunkline.health.availability import checked_endpoints
+from trunkline.health.address_status import checked_endpoints
 from trunkline.health.observation import Report, Task
 from trunkline.node.node import Node
 from trunkline.probes.agent_protocol import MAX_REPORTS, CheckReport, Reports

@@ -12,7 +12,8 @@ from trunkline.documents.config import Config
 from trunkline.documents.dns_name import normalize_name, parse_name
 from trunkline.documents.large_sort import sorted_in_steps
 from trunkline.documents.zones.targets import Targets
-from trunkline.health.availability import DISABLED, NO_ENABLED_ADDRESS
+from trunkline.health.availability import NO_ENABLED_ADDRESS
+from trunkline.health.status import DISABLED
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.lines.ranges import Labels
 from trunkline.reasons.reason import Reason, steps

@@ -16,7 +16,8 @@ from trunkline.documents.dns_name import parse_name, to_text, with_parents
 from trunkline.documents.endpoint import endpoint_type
 from trunkline.documents.zones.targets import Target, Targets
 from trunkline.documents.zones.wildcard_gaps import existing_name
-from trunkline.health.availability import Availability, Health, Status, domain_status
+from trunkline.health.availability import Availability, domain_status
+from trunkline.health.status import Health, Status
 from trunkline.reasons.reason import Reason, several
 from trunkline.snapshot.chains import Chains, Step
 from trunkline.snapshot.compile import Compiled

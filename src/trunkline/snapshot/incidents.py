@@ -16,15 +16,8 @@ from typing import NamedTuple
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.node_documents import ActiveMember, Ranking
-from trunkline.health.availability import (
-    DISABLED,
-    NO_ENABLED_ADDRESS,
-    Availability,
-    Health,
-    Status,
-    can_serve,
-    domain_status,
-)
+from trunkline.health.availability import NO_ENABLED_ADDRESS, Availability, can_serve, domain_status
+from trunkline.health.status import DISABLED, Health, Status
 from trunkline.lines.catalogue import DEFAULT, ancestors
 from trunkline.reasons.reason import Reason
 from trunkline.results.answers import AnswerEffect, Incident, State

@@ -20,7 +20,8 @@ from trunkline.documents.endpoint import endpoint_type
 from trunkline.documents.node_documents import ActiveMember, LastGood, Ranking
 from trunkline.documents.pool import Override
 from trunkline.documents.zones.zone import Zone
-from trunkline.health.availability import Availability, address_status, pool_status
+from trunkline.health.address_status import address_status
+from trunkline.health.availability import Availability, pool_status
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.snapshot.compile import endpoint_to_wire
 from trunkline.snapshot.snapshot import RecordSet, ZoneRecords

@@ -7,7 +7,8 @@ from dataclasses import dataclass
 
 from trunkline.documents.config import Config
 from trunkline.documents.settings import Brake
-from trunkline.health.availability import Availability, Status
+from trunkline.health.availability import Availability
+from trunkline.health.status import Status
 from trunkline.reasons.reason import Reason
 
 

@@ -26,7 +26,8 @@ from trunkline.documents.line_names import lines_in
 from trunkline.documents.node_documents import LineOrder, list_name
 from trunkline.documents.pool import Pool
 from trunkline.documents.reference import Share
-from trunkline.health.availability import Availability, Status, can_serve, pool_status
+from trunkline.health.availability import Availability, can_serve, pool_status
+from trunkline.health.status import Status
 from trunkline.lines.catalogue import DEFAULT, ancestors, canonical
 from trunkline.policies import find_policy
 from trunkline.policies.policy import Member, Members, Picked, PolicyInput

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
-from trunkline.health.availability import Availability, Health, Status, pool_status
+from trunkline.health.availability import Availability, pool_status
+from trunkline.health.status import Health, Status
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.policies import find_policy
 from trunkline.policies.policy import Member, Members, selected

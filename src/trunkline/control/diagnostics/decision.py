@@ -25,7 +25,9 @@ from trunkline.documents.zones.records import ALLOWED_WITH_CNAME
 from trunkline.documents.zones.rules import cname_targets
 from trunkline.documents.zones.wildcard_gaps import existing_name, wildcard_below
 from trunkline.errors import NotFound
-from trunkline.health.availability import Availability, Status, address_status, pool_status
+from trunkline.health.address_status import address_status
+from trunkline.health.availability import Availability, pool_status
+from trunkline.health.status import Status
 from trunkline.lines.catalogue import canonical
 from trunkline.lines.table import LineTable, Match
 from trunkline.node.node import Node

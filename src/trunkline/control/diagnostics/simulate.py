@@ -16,10 +16,11 @@ from trunkline.documents.config import Config
 from trunkline.documents.node_documents import Ranking
 from trunkline.documents.reference import Share
 from trunkline.errors import DocumentError, Problem
-from trunkline.health.availability import Health, Status, Verdicts, tasks_of
+from trunkline.health.address_status import Verdicts, tasks_of
 from trunkline.health.by_line import lines_of_location
 from trunkline.health.health_state import ReportsByTask
 from trunkline.health.observation import Report, Task
+from trunkline.health.status import Health, Status
 from trunkline.health.tally import UNKNOWN, Verdict
 from trunkline.lines.catalogue import DEFAULT, ancestors, canonical, find_line
 from trunkline.node.node import Node

@@ -19,7 +19,8 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key, affected_domains
 from trunkline.documents.pool import Address
 from trunkline.errors import Problem
-from trunkline.health.availability import Availability, Verdicts
+from trunkline.health.address_status import Verdicts
+from trunkline.health.availability import Availability
 from trunkline.lines.custom_lines import apply_custom_lines
 from trunkline.node.node import Node
 from trunkline.node.publisher import EngineState

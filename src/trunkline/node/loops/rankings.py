@@ -8,9 +8,10 @@ from functools import cache, partial
 from typing import NamedTuple
 
 from trunkline.documents.config import Config
-from trunkline.health.availability import Status, address_status, tasks_of
+from trunkline.health.address_status import address_status, tasks_of
 from trunkline.health.by_line import ByLine, locations_by_line
 from trunkline.health.health_state import HealthState, ReportsByTask
+from trunkline.health.status import Status
 from trunkline.lines.catalogue import chain
 from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome
 from trunkline.node.publisher import Publisher

@@ -1,0 +1,107 @@
+"""The status of an address, a pool or an access domain: whether it is available, for which lines, and why."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, replace
+from enum import StrEnum
+
+from trunkline.health.by_line import ByLine, for_all_clients, for_client, main_lines
+from trunkline.lines.catalogue import DEFAULT
+from trunkline.reasons.reason import Reason, several
+
+DISABLED = Reason("disabled")
+
+
+class Health(StrEnum):
+    """In order of severity. Only what is `exceptional` (down) is not served; `ok_alert` is degraded."""
+
+    OK = "ok"
+    OK_ALERT = "ok_alert"
+    OK_NO_MONITOR = "ok_no_monitor"
+    EXCEPTIONAL = "exceptional"
+
+
+@dataclass(frozen=True, slots=True)
+class Status:
+    """Whether one address, pool or access domain is available, and why.
+
+    If it is up for some lines and down for others, `lines` has the status for each line, with `default` last.
+    `available` then applies to the line `default`.
+    """
+
+    health: Health
+    available: bool
+    reason: Reason
+    lines: ByLine[Status] = ()
+
+    def on(self, lines: Sequence[str]) -> Status:
+        """The status for a client on these lines, the most specific first."""
+        return for_client(self.lines, lines, self) if self.lines else self
+
+    @property
+    def anywhere(self) -> Status:
+        """The status for a line on which it is available, if there is one."""
+        return next((status for _, status in self.lines if status.available), self)
+
+    @property
+    def is_split(self) -> bool:
+        """Whether it is available for some lines and not for others."""
+        if not self.lines:
+            return False
+        return any(status.available != self.available for _, status in self.lines)
+
+    @property
+    def down_lines(self) -> tuple[str, ...]:
+        """The lines for which it is down, if it is up for others."""
+        return tuple(line for line, status in self.lines if status.health is Health.EXCEPTIONAL)
+
+    def steers_as(self, other: Status) -> bool:
+        """Whether this status and `other` mean availability for the same clients."""
+        if not (self.is_split or other.is_split):
+            return self.available == other.available
+        return self._availability_by_line() == other._availability_by_line()
+
+    def _availability_by_line(self) -> list[tuple[str, bool]]:
+        return [(line, status.available) for line, status in self.lines]
+
+    @property
+    def because(self) -> str:
+        """The reason as a sentence."""
+        return str(self.reason)
+
+    @property
+    def fails_somewhere(self) -> bool:
+        """Whether some locations find it down, but too few for a verdict."""
+        return self.reason.code in ("failing_at", "monitor_result") and "failing_at" in self.reason.codes
+
+    @property
+    def is_disabled(self) -> bool:
+        """Whether an operator disabled it; its health may still be good."""
+        return self.reason == DISABLED
+
+
+def split_status(parts: Sequence[ByLine[object]], status_on: Callable[[Sequence[str]], Status]) -> Status:
+    """The status for `default`, which includes the statuses of other lines if they differ; see `for_all_clients`.
+
+    The reason leaves out regions if a carrier explains the failure: the carrier's location is in these regions too.
+    """
+    lines = for_all_clients(parts, status_on, lambda status: status.available)
+    _, default = lines[-1]
+    if len(lines) == 1:
+        return default
+    up = main_lines([line for line, status in lines if status.available])
+    down = main_lines([line for line, status in lines if not status.available])
+    down_by_cause: dict[Reason, list[str]] = {}
+    for line, status in lines:
+        if line in down or (line == DEFAULT and not status.available):
+            down_by_cause.setdefault(status.reason, []).append(line)
+    causes = (Reason("down_for", lines=tuple(codes), cause=cause) for cause, codes in down_by_cause.items())
+    reason = several([Reason("up_for", lines=up), *causes])
+    health = Health.OK_ALERT if default.available else Health.EXCEPTIONAL
+    by_line = tuple((line, _with_line_in_reason(line, status)) for line, status in lines)
+    return Status(health, default.available, reason, by_line)
+
+
+def _with_line_in_reason(line: str, status: Status) -> Status:
+    return status if status.available else replace(status, reason=Reason("for_line", line=line, cause=status.reason))
