@@ -92,7 +92,7 @@ async def fail_and_recover(store: SqliteStore) -> None:
     """Publishes the changes, and returns when all of them are in the store."""
     channels = Channels()
     channels.event_log = event_log = EventLog(channels, lambda: config)
-    publisher = Publisher(Engine(), embedded(), event_log.take)
+    publisher = Publisher(Engine(), embedded(), log_update=event_log.take)
     by_key = {(document.kind, document.key): document for document in documents()}
     config = Config(1, by_key, dict.fromkeys(by_key, 1))
     await publisher.publish_documents(config, verdicts(True), replace_all=True)

@@ -55,6 +55,15 @@ async def test_answers_changed_by_a_write_are_logged_once(
     assert capsys.readouterr().out.count("two.example.com/A: all clients now get 192.0.2.1") == 1
 
 
+async def test_statuses_changed_by_a_large_write_are_alerted(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(publisher, "MAX_COMPARED_AT_ONCE", 0)
+    async with healthy(NodeHarness(tmp_path)) as harness:
+        await wait_for_statuses(harness)
+        (name,) = [name for name, address in harness.node.config.addresses.items() if address.endpoint == "192.0.2.1"]
+        await harness.put(given.address(name, "192.0.2.1", mode="manual", manual_status="unavailable"))
+        assert "addr_pool_unavailable" in await wait_for_alerts(harness, 1)
+
+
 async def test_status_changes_during_downtime_are_alerted_at_the_next_start(tmp_path: Path) -> None:
     first = NodeHarness(tmp_path)
     async with healthy(first):

@@ -139,7 +139,9 @@ class Node:
         """Answers the queries."""
         self.line_tables = line_tables
         """The line tables on disk."""
-        self.publisher = Publisher(engine, line_tables.current.table, self._engine_updated, identity, self._record)
+        self.publisher = Publisher(
+            engine, line_tables.current.table, self._engine_updated, identity, self._record, self._log_update
+        )
         """Compiles the answers and sends them to the engine."""
         self._restart_state = RestartState(
             saved, self.publisher, self._checks, line_tables, self.problems, self._owns_state_folder
@@ -511,9 +513,11 @@ class Node:
     def _engine_updated(self, update: EngineUpdate) -> None:
         self._restart_state.note_published()
         self._publishing.touch(update)
-        self._event_log.take(update)
         self._active_members.note_recompiled(update.keys)
         self.loops.wake(Trigger.PUBLICATION)
+
+    def _log_update(self, update: EngineUpdate) -> None:
+        self._event_log.take(update)
 
     def _incidents(self) -> Sequence[Incident]:
         published = self.publisher.published

@@ -252,7 +252,7 @@ class PublishLoop:
                 if not await self._publish_documents(config):
                     await self._publish_overrides(config)
                 await self._notify_published()  # writers wait for it, and the verdicts below may take as long again
-                await uninterrupted(self._publisher.notify_postponed_changes())
+                await uninterrupted(self._publisher.log_postponed_update())
         if self._checks.changed or self._publisher.held:
             changed = self._checks.take_changed()
             await uninterrupted(self._publisher.publish_health(self._checks.health.verdicts, changed))

@@ -42,8 +42,7 @@ MAX_CHANGES = 10_000
 """Maximum number of changed answers that are logged per update."""
 
 MAX_COMPARED_AT_ONCE = 1000
-"""If documents affect more access domains than this, the answers are compared for the logs later, so that the writer
-need not wait."""
+"""If documents affect more access domains than this, the update is logged later, so that the writer need not wait."""
 
 NO_CHANGES = FirstChanges((), 0)
 
@@ -105,7 +104,7 @@ class _Publication(NamedTuple):
 
 
 class _PostponedComparison(NamedTuple):
-    """An update that was passed to `notify` without its changed answers, and the states before and after it."""
+    """An update that is not logged yet and lacks its changed answers, and the states before and after it."""
 
     update: EngineUpdate
     before: EngineState
@@ -122,7 +121,8 @@ class Publisher:
     `published` is replaced as a whole: read it once if you need more than one of its parts. `table` is the line table
     without custom lines.
 
-    `notify` is called after each update. `record` saves a change by health checks before it is published.
+    `notify` is called right after each update. `log_update` is called with the same update and its changed answers,
+    which is later for a large one. `record` saves a change by health checks before it is published.
     """
 
     def __init__(
@@ -132,12 +132,14 @@ class Publisher:
         notify: Callable[[EngineUpdate], None] = lambda update: None,
         identity: ServerIdentity = NO_IDENTITY,
         record: Callable[[HealthChange], Awaitable[None]] = _record_nothing,
+        log_update: Callable[[EngineUpdate], None] = lambda update: None,
     ) -> None:
         nothing = Compiled(Config(), Snapshot(table.client_classes))
         self.published = EngineState(Compiler(table, identity), Availability(), nothing)
         self.engine = engine
         self.table = table
         self._notify = notify
+        self._log_update = log_update
         self._record = record
         self._recent_changes = RecentChanges()
         self._postponed: _PostponedComparison | None = None
@@ -171,7 +173,7 @@ class Publisher:
         now: `publish_health` decides whether the brake lets it change.
 
         This always runs in a thread, because compiling one large zone can take seconds. Call
-        `notify_postponed_changes` before the next update.
+        `log_postponed_update` before the next update.
         """
         replace_all = replace_all or config.lines != self.compiled.config.lines
         publish = self._publish_everything if replace_all else self._publish_differences
@@ -181,17 +183,17 @@ class Publisher:
         if is_first or replace_all or len(publication.keys) <= MAX_COMPARED_AT_ONCE:
             await self._adopt(publication.state, publication.keys, publication.reevaluated)
         else:
-            update = await self._adopt(publication.state, publication.keys, publication.reevaluated, NO_CHANGES)
+            update = self._announce(publication.state, publication.keys, publication.reevaluated, NO_CHANGES)
             self._postponed = _PostponedComparison(update, before, publication.state)
 
-    async def notify_postponed_changes(self) -> None:
-        """Calls `notify` with the changed answers that `publish_documents` has left out, if there are any."""
+    async def log_postponed_update(self) -> None:
+        """Calls `log_update` for the last update, if `publish_documents` has left that out."""
         if self._postponed is None:
             return
         update, before, after = self._postponed
         self._postponed = None
         changes, total = await _answer_changes(before, after, update.keys)
-        self._notify(replace(update, changes=changes, left_out=total - len(changes), keys=(), reevaluated=()))
+        self._log_update(replace(update, changes=changes, left_out=total - len(changes)))
 
     async def publish_table(self, table: LineTable) -> None:
         """Publishes the same documents and availability with another line table."""
@@ -325,12 +327,19 @@ class Publisher:
         keys: Collection[str],
         reevaluated: Collection[Key],
         first_changes: FirstChanges | None = None,
-    ) -> EngineUpdate:
-        """Notes the state that the engine already has, and calls `notify`. Only the answers of the access domains in
-        `keys` can have changed."""
+    ) -> None:
+        """Notes the state that the engine already has, and calls `notify` and `log_update`. Only the answers of the
+        access domains in `keys` can have changed."""
         if first_changes is None:
             had_answers = bool(self.compiled.config.revision)  # the first update is not a change
             first_changes = await _answer_changes(self.published, after, keys) if had_answers else NO_CHANGES
+        update = self._announce(after, keys, reevaluated, first_changes)
+        self._log_update(update)
+
+    def _announce(
+        self, after: EngineState, keys: Collection[str], reevaluated: Collection[Key], first_changes: FirstChanges
+    ) -> EngineUpdate:
+        """Makes this the published state, and calls `notify`."""
         self.published = after
         changes, total = first_changes
         update = EngineUpdate(
