@@ -22,7 +22,7 @@ from tests.support.given import (
     verdicts,
 )
 from tests.support.random_configs import Situation, changes, downs, situations
-from trunkline.documents.config import affected_keys
+from trunkline.documents.config import Config, Key, affected_names
 from trunkline.documents.document import Document
 from trunkline.documents.reference import Judgement
 from trunkline.health.address_status import address_status, tasks_of
@@ -259,6 +259,10 @@ def test_a_pool_with_ten_thousand_addresses_has_a_status() -> None:
     status = pool_status(found.pools["P"], found, availability(found).addresses)
     assert "5000 of 10000" in status.because
     assert status.because.count(", ") >= 4_999
+
+
+def affected_keys(before: Config, after: Config) -> list[Key]:
+    return [(kind, name) for kind, names in affected_names(before, after).items() for name in names]
 
 
 @for_all(situations(), st.lists(changes, max_size=4), downs)

@@ -20,7 +20,7 @@ from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.copy_on_write import with_changes
 from trunkline.documents.dns_name import with_parents
 from trunkline.documents.document import Document
-from trunkline.documents.index import REFERRER, Index, Referrers, names_by_kind
+from trunkline.documents.index import REFERRER, Index, Names, Referrers, names_by_kind
 from trunkline.documents.index import Key as Key
 from trunkline.documents.line import CustomLine
 from trunkline.documents.maintenance import Maintenance
@@ -103,7 +103,7 @@ class Config:
             revisions.update({key: written[key] for key in put_by_key if key in written})
         documents = with_changes(self.documents, put_by_key, deleted)
         after = Config(revision, documents, with_changes(self.revisions, revisions, deleted))
-        step = _Step(self._identity, dict.fromkeys([*put_by_key, *deleted]).keys())
+        step = _Step(self._identity, (dict.fromkeys(put_by_key) | dict.fromkeys(deleted)).keys())
         after.__dict__["_index"] = self._index.changed(put_by_key, deleted)
         after.__dict__["_steps"] = (*self._steps, step)[-MAX_STEPS:]
         after.__dict__["_sorted"] = _sorted_after(self, step.keys, after)
@@ -271,7 +271,7 @@ class Config:
         names = self.dependent_names(keys)
         return {(kind, name) for kind in names for name in names[kind]}
 
-    def dependent_names(self, keys: Iterable[Key]) -> dict[str, set[str]]:
+    def dependent_names(self, keys: Iterable[Key]) -> dict[str, Names]:
         """The `dependents` by kind, which is faster for very many."""
         names = names_by_kind(keys)
         for kind in _WITH_DEPENDENTS:
@@ -279,13 +279,14 @@ class Config:
                 continue
             if kind in REFERRER:  # much faster than `referrers` for very many documents
                 referrers = self._index.referrers[kind]
-                dependent_names = names.setdefault(REFERRER[kind], set())
+                dependent_names = names.setdefault(REFERRER[kind], {})
                 for name in names[kind]:
-                    dependent_names.update(referrers.get(name, ()))
+                    for referrer in referrers.get(name, ()):
+                        dependent_names[referrer] = None
             else:
                 for name in names[kind]:
                     for referrer_kind, referrer in self.referrers(kind, name):
-                        names.setdefault(referrer_kind, set()).add(referrer)
+                        names.setdefault(referrer_kind, {})[referrer] = None
         return names
 
     def zone_of(self, name: str) -> Zone | None:
@@ -322,17 +323,18 @@ def _sorted_after(before: Config, changed: Collection[Key], after: Config) -> di
     return sorted_keys
 
 
-def differences(before: Config, after: Config, kinds: Collection[str] | None = None) -> set[Key]:
+def differences(before: Config, after: Config, kinds: Collection[str] | None = None) -> KeysView[Key]:
     """The documents that were written or removed between two configs; with `kinds`, only documents of these kinds.
 
-    If `after` was derived from `before` in a few steps, only documents in these steps are compared.
+    If `after` was derived from `before` in a few steps, only documents in these steps are compared. The keys are in the
+    order in which they were written.
     """
     touched: Iterable[Key] = chain.from_iterable(_touched(before, after))
     if kinds is not None:
         touched = [(kind, name) for kind, name in touched if kind in kinds]
     old_document = before.documents.get
     new_document = after.documents.get
-    return {key for key in touched if old_document(key) is not new_document(key)}
+    return {key: None for key in touched if old_document(key) is not new_document(key)}.keys()
 
 
 def count_changes(before: Config, after: Config) -> int:
@@ -348,22 +350,17 @@ def _touched(before: Config, after: Config) -> Sequence[Collection[Key]]:
     return before.documents, after.documents
 
 
-def affected_names(before: Config, after: Config) -> dict[str, set[str]]:
+def affected_names(before: Config, after: Config) -> dict[str, Names]:
     """By kind, the keys of the documents that differ, and of all that refer to them in either config, directly or
     indirectly."""
     changed = differences(before, after)
     names = after.dependent_names(changed)
     existed = [key for key in changed if key in before.documents]
     for kind, former_names in before.dependent_names(existed).items():
-        names.setdefault(kind, set()).update(former_names)
+        names.setdefault(kind, {}).update(former_names)
     return names
-
-
-def affected_keys(before: Config, after: Config) -> set[Key]:
-    """The `affected_names` with their kinds."""
-    return {(kind, name) for kind, names in affected_names(before, after).items() for name in names}
 
 
 def affected_domains(before: Config, after: Config) -> set[str]:
     """Keys of the access domains whose answers may differ, including deleted ones."""
-    return affected_names(before, after).get(AccessDomain.kind, set())
+    return set(affected_names(before, after).get(AccessDomain.kind, ()))

@@ -20,6 +20,10 @@ Key = tuple[str, str]
 Referrers = Mapping[str, tuple[str, ...]]
 """Key of a document → keys of the documents that refer to it."""
 
+Names = dict[str, None]
+"""A set of names that keeps their order. Documents are in memory in the order in which they were written, and very
+many are read several times as fast in that order."""
+
 _TARGETS: Mapping[str, tuple[str, Callable[[Any], Collection[str]]]] = {
     Pool.kind: (Address.kind, lambda pool: [ref.address for ref in pool.addresses]),
     AccessDomain.kind: (Pool.kind, lambda domain: domain.settings.pool_names),
@@ -32,11 +36,11 @@ REFERRER: Mapping[str, str] = {target: kind for kind, (target, _) in _TARGETS.it
 """By kind: the kind of documents that refer to it."""
 
 
-def names_by_kind(keys: Iterable[Key]) -> dict[str, set[str]]:
+def names_by_kind(keys: Iterable[Key]) -> dict[str, Names]:
     """The names in these (kind, name) keys, by kind."""
-    names: defaultdict[str, set[str]] = defaultdict(set)
+    names: defaultdict[str, Names] = defaultdict(dict)
     for kind, name in keys:
-        names[kind].add(name)
+        names[kind][name] = None
     return dict(names)
 
 

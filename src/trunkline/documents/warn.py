@@ -46,7 +46,7 @@ def _affected(config: Config, changed: Iterable[Key] | None) -> Iterable[Documen
     changed_zones = set(affected.get(Zone.kind, ()))  # a zone depends on no other object
     if changed_zones:
         for kind, key in (*_inside_zones(changed_zones, config), *affected_through_hosts(changed_zones, config)):
-            affected.setdefault(kind, set()).add(key)
+            affected.setdefault(kind, {})[key] = None
     documents: list[Document] = []
     for kind in sorted(affected):
         existing = config.of_kind(kind)

@@ -65,8 +65,8 @@ class Availability:
         `keys` must contain all objects that changed, and all that refer to them.
         """
         names = names_by_kind(keys)
-        address_names = names.get(Address.kind, set())
-        pool_names = names.get(Pool.kind, set())
+        address_names = names.get(Address.kind, {}).keys()
+        pool_names = names.get(Pool.kind, {}).keys()
         address_statuses = {
             name: address_status(config.addresses[name], config, verdicts)
             for name in address_names

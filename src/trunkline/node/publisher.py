@@ -292,18 +292,18 @@ class Publisher:
     def _publish_differences(self, config: Config, verdicts: Verdicts, changed: Collection[str]) -> _Publication:
         before = self.published
         affected = affected_names(before.compiled.config, config)
-        reevaluated = {(kind, name) for kind in (Address.kind, Pool.kind) for name in affected.get(kind, ())}
-        reevaluated |= _status_keys(changed, config)
+        reevaluated = [(kind, name) for kind in (Address.kind, Pool.kind) for name in affected.get(kind, ())]
+        reevaluated += _status_keys(changed, config)
         current = before.current.with_new_documents(config, verdicts, reevaluated)
         frozen = self._statuses_to_keep(config, current, changed)
         released = before.held.statuses.keys() - frozen.keys() if before.held else ()
-        keys = affected.get(AccessDomain.kind, set()) | _domains_of(released, config)
-        reevaluated |= _status_keys(released, config)
+        keys = affected.get(AccessDomain.kind, {}) | dict.fromkeys(_domains_of(released, config))
+        reevaluated += _status_keys(released, config)
         availability = current.with_statuses(config, frozen)
         compiled = before.compiler.recompile(before.compiled, config, availability, keys)
         self.engine.publish(difference(before.compiled.snapshot, compiled.snapshot))
         after = EngineState(before.compiler, availability, compiled, current, self._held_after(config, frozen))
-        return _Publication(after, keys, reevaluated)
+        return _Publication(after, keys.keys(), reevaluated)
 
     def _statuses_to_keep(self, config: Config, current: Availability, changed: Iterable[str]) -> dict[str, Status]:
         """The published statuses of the addresses that the brake holds, and of the `changed` addresses."""
