@@ -61,7 +61,8 @@ class _Step(NamedTuple):
     """
 
     base: object
-    keys: KeysView[Key]
+    written: Collection[Key]
+    deleted: Collection[Key]
 
 
 def _of_kind(model: type[D]) -> cached_property[Mapping[str, D]]:
@@ -103,16 +104,19 @@ class Config:
             revisions.update({key: written[key] for key in put_by_key if key in written})
         documents = with_changes(self.documents, put_by_key, deleted)
         after = Config(revision, documents, with_changes(self.revisions, revisions, deleted))
-        step = _Step(self._identity, (dict.fromkeys(put_by_key) | dict.fromkeys(deleted)).keys())
+        step = _Step(self._identity, revisions, dict.fromkeys(deleted))
         after.__dict__["_index"] = self._index.changed(put_by_key, deleted)
         after.__dict__["_steps"] = (*self._steps, step)[-MAX_STEPS:]
-        after.__dict__["_sorted"] = _sorted_after(self, step.keys, after)
+        after.__dict__["_sorted"] = _sorted_after(self, chain(put_by_key, deleted), after)
         return after
 
     def is_after(self, before: Config, keys: Collection[Key]) -> bool:
-        """Whether this is the next config after `before`, and exactly these documents were written or removed."""
+        """Whether this is the next config after `before`, and exactly these distinct documents were written or
+        removed."""
         last = self._steps[-1] if self._steps else None
-        return last is not None and last.base is before._identity and {*keys} == last.keys
+        if last is None or last.base is not before._identity or len(keys) != len(last.written) + len(last.deleted):
+            return False
+        return all(key in last.written or key in last.deleted for key in keys)
 
     def is_derived_from(self, before: Config) -> bool:
         """Whether changes of `before` are known to have led to this config. A config that was read from the store again
@@ -121,8 +125,8 @@ class Config:
 
     def written(self, revision: int) -> Config:
         """A copy in which the documents of the last change have the revision at which they were written."""
-        written = {key: revision for key in self._steps[-1].keys if key in self.documents}
-        after = Config(revision, self.documents, with_changes(self.revisions, written))
+        revisions = dict.fromkeys(self._steps[-1].written, revision)
+        after = Config(revision, self.documents, with_changes(self.revisions, revisions))
         after.__dict__.update(_index=self._index, _steps=self._steps, _sorted=self._sorted)
         return after
 
@@ -299,7 +303,7 @@ class Config:
         return zones.get(name)
 
 
-def _sorted_after(before: Config, changed: Collection[Key], after: Config) -> dict[str, Sequence[str]]:
+def _sorted_after(before: Config, changed: Iterable[Key], after: Config) -> dict[str, Sequence[str]]:
     """The sorted keys of `before` with these changes. Kinds with many changes are left out, so that they are sorted
     again when they are needed."""
     sorted_keys = dict(before._sorted)
@@ -346,7 +350,7 @@ def _touched(before: Config, after: Config) -> Sequence[Collection[Key]]:
     """The keys of each step between two configs; all keys of both if the steps are not known."""
     for number, step in enumerate(after._steps):
         if step.base is before._identity:
-            return [later_step.keys for later_step in after._steps[number:]]
+            return [keys for later in after._steps[number:] for keys in (later.written, later.deleted)]
     return before.documents, after.documents
 
 
