@@ -138,8 +138,11 @@ def _reason_schema(name: str, hints: Mapping[str, Any], *, is_optional: bool) ->
             return None
         return _shared_reason(to_json(body), sentence)
 
+    schema = core_schema.with_info_plain_validator_function(lambda body, info: read(body, info.data))
+    if is_optional and not sentence_field:  # null needs no call of Python, which is slow for very many rows
+        return core_schema.with_default_schema(core_schema.nullable_schema(schema), default=None)
     return core_schema.with_default_schema(
-        core_schema.with_info_plain_validator_function(lambda body, info: read(body, info.data)),
+        schema,
         default_factory=lambda earlier_fields: read(None, earlier_fields),
         default_factory_takes_data=True,
     )

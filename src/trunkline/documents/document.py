@@ -110,6 +110,8 @@ class Part(BaseModel):
 class Document(Part):
     """A configuration object, identified by its kind and name."""
 
+    # isinstance() is slow for Pydantic's classes, so code that runs for each of very many objects compares `kind` or
+    # `type()` instead.
     kind: ClassVar[str]
     name: Name = Field(description="the name by which other objects refer to it")
     remark: Annotated[str, REMARK] = Field("", description="a comment; at most 10,000 characters")

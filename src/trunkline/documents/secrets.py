@@ -26,6 +26,7 @@ D = TypeVar("D", bound=Document)
 _SECRET_HEADER = re.compile("auth|cookie|token|secret|pass|key|session|credential|signature", re.IGNORECASE)
 
 _WITH_SECRETS = (Monitor.kind, Zone.kind)
+_WITH_PLACEHOLDERS = (*_WITH_SECRETS, ContactGroup.kind)
 _RECORD_FIELDS = ("records", "dynamic_records")
 """Long lists without secrets, which are not searched."""
 
@@ -88,7 +89,7 @@ def with_stored_secrets(documents: Iterable[Document], stored: Config) -> list[D
     restored_documents = []
     problems = []
     for document in documents:
-        if isinstance(document, (WebMonitor, ContactGroup, Zone)):
+        if document.kind in _WITH_PLACEHOLDERS:
             document, missing_fields = _restored(document, stored.documents.get((document.kind, document.key)))
             for field in missing_fields:
                 reason = Reason("secret_not_stored", given=HIDDEN)

@@ -25,6 +25,8 @@ LARGE_CARRIERS = ("telecom", "unicom", "mobile")
 MAX_NAMED_LINES = 5
 """The most lines that one warning names."""
 
+_KINDS_WITH_LINES = (AccessDomain.kind, Pool.kind)
+
 
 def unmatched_lines(matched: Mapping[str, int]) -> Unmatched:
     """Built-in lines without addresses, and provinces of large carriers with few addresses; see LineTable.matched."""
@@ -40,7 +42,8 @@ def warn_of_unmatched(config: Config, unmatched: Unmatched, changed: Iterable[Ke
     """A warning for each reference that uses an `unmatched` line; with `changed`, only in these documents."""
     documents: Iterable[Document] = config.documents.values()
     if changed is not None:
-        documents = [config.documents[key] for key in changed if key in config.documents]
+        keys = [(kind, name) for kind, name in changed if kind in _KINDS_WITH_LINES]
+        documents = [config.documents[key] for key in keys if key in config.documents]
     once = OncePerSettings()
     return [
         problem.at(f"{document.kind} {document.key}")

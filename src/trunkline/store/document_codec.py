@@ -29,9 +29,9 @@ def edit_of(document: Document, expected: int | None = None) -> Edit:
 
 
 def _text_of(document: Document) -> str:
-    if isinstance(document, Zone):
+    if type(document) is Zone:
         return zone_text(document)
-    if isinstance(document, AccessDomain) and not document.remark:
+    if type(document) is AccessDomain and not document.remark:
         return encode({**_body_of_settings(document.settings), "name": document.name})
     return encode(body_of(document))
 

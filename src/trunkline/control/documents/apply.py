@@ -96,7 +96,7 @@ async def parse_large_zones(documents: Sequence[Document], present: Config) -> S
 
     This takes many seconds. If it were done in `derive`, all other changes would have to wait.
     """
-    if not any(isinstance(document, Zone) and document.is_large for document in documents):
+    if not any(type(document) is Zone and document.is_large for document in documents):
         return documents
 
     def parsed(document: Document) -> Document:

@@ -16,9 +16,9 @@ def with_author(document: Document, config: Config, *, by: str, at: float) -> Do
     An object that is written again unchanged keeps its author, so that applying a file twice changes nothing. Raises
     DocumentError for an override or maintenance that is over by then.
     """
-    if isinstance(document, Override):
+    if type(document) is Override:
         return _override_with_author(document, config.overrides.get(document.name), by, at)
-    if isinstance(document, Maintenance):
+    if type(document) is Maintenance:
         return _maintenance_with_author(document, config.maintenance.get(document.name), by, at)
     return document
 

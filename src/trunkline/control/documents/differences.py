@@ -55,17 +55,21 @@ def written_changes(written: Write) -> tuple[DocumentChange, ...]:
 def _changes_of_keys(
     keys: Iterable[Key], before: Mapping[Key, Document], after: Mapping[Key, Document]
 ) -> tuple[DocumentChange, ...]:
-    user_keys = in_order((kind, name) for kind, name in keys if kind in SECTION_OF)
-    changes = (_change(key, before.get(key), after.get(key)) for key in user_keys)
-    return tuple(change for change in changes if change.what is not ChangeKind.UNCHANGED)
+    changes = []
+    for key in in_order(keys):
+        kind, _ = key
+        if kind in SECTION_OF and (change := _change(key, before.get(key), after.get(key))):
+            changes.append(change)
+    return tuple(changes)
 
 
-def _change(key: Key, before: Document | None, after: Document | None) -> DocumentChange:
+def _change(key: Key, before: Document | None, after: Document | None) -> DocumentChange | None:
+    """What happens to one object; None if it stays as it is."""
     kind, name = key
     if before is None and after is not None:
         return DocumentChange(kind, name, ChangeKind.CREATED, timing=_timing(after))
     if before is None or before == after:
-        return DocumentChange(kind, name, ChangeKind.UNCHANGED)
+        return None
     if after is None:
         return DocumentChange(kind, name, ChangeKind.DELETED)
     fields = changed_fields(before, after)
@@ -77,13 +81,13 @@ def _change(key: Key, before: Document | None, after: Document | None) -> Docume
 def _timing(document: Document | None) -> Reason | None:
     """A note on timing: how a monitor or an access domain affects the failover time, that an access domain is
     disabled, or the next step for a signed zone."""
+    if type(document) is AccessDomain:
+        return _caches_follow(document.ttl) if document.enabled else _DISABLED
+    if type(document) is Zone:
+        return Reason("zone_signed", name=document.name) if document.dnssec else None
     if isinstance(document, Monitor):
         return monitor_failover(document)
-    if isinstance(document, Zone):
-        return Reason("zone_signed", name=document.name) if document.dnssec else None
-    if not isinstance(document, AccessDomain):
-        return None
-    return _caches_follow(document.ttl) if document.enabled else _DISABLED
+    return None
 
 
 @lru_cache

@@ -84,5 +84,5 @@ def _with_authors(draft: Draft, present: Config, principal: Principal) -> Draft:
 
 def _channel_problems(documents: Iterable[Document]) -> list[Problem]:
     """The problems of channel URLs that Apprise does not accept. Only Apprise can check them."""
-    groups = [document for document in documents if isinstance(document, ContactGroup)]
+    groups = [document for document in documents if type(document) is ContactGroup]
     return [problem for group in groups for problem in channel_problems(group)]

@@ -237,15 +237,16 @@ def _edits(change: Change, prepared: PreparedChange) -> list[Edit]:
     Unchanged objects are written too, because the store may have a newer version than this node.
     """
     overwrites = change.overwrites and change.expected.key is None
+    overwritten_kinds = KINDS_WRITTEN_AS_SENT if overwrites else frozenset()
     revisions = prepared.before.revisions
-
-    def expected_revision(key: Key) -> Revision | None:
-        kind, _ = key
-        return None if overwrites and kind in KINDS_WRITTEN_AS_SENT else revisions.get(key, 0)
-
-    puts = [edit_of(document, expected_revision(key_of(document))) for document in prepared.draft.written]
-    deletions = [Edit(*key, None, expected_revision(key)) for key in prepared.draft.deleted]
-    return puts + deletions
+    edits = []
+    for document in prepared.draft.written:
+        expected = None if document.kind in overwritten_kinds else revisions.get(key_of(document), 0)
+        edits.append(edit_of(document, expected))
+    for kind, name in prepared.draft.deleted:
+        expected = None if kind in overwritten_kinds else revisions.get((kind, name), 0)
+        edits.append(Edit(kind, name, None, expected))
+    return edits
 
 
 def _keys_of(prepared: PreparedChange) -> list[Key]:

@@ -71,9 +71,7 @@ def with_records(zone: Zone, records: Sequence[RecordSet], field: str = "records
 
 def with_stored_records(documents: Iterable[Document], stored: Config) -> list[Document]:
     """The documents, in which each zone has its stored records from primary servers, dynamic updates or zone files."""
-    return [
-        _with_stored_records(document, stored) if isinstance(document, Zone) else document for document in documents
-    ]
+    return [_with_stored_records(document, stored) if type(document) is Zone else document for document in documents]
 
 
 def unused_records(documents: Iterable[Document], stored: Config) -> tuple[Problem, ...]:
@@ -81,7 +79,7 @@ def unused_records(documents: Iterable[Document], stored: Config) -> tuple[Probl
     return tuple(
         Problem(f"{zone.kind} {zone.key}", field, _why_unused(zone, field))
         for zone in documents
-        if isinstance(zone, Zone)
+        if type(zone) is Zone
         for field in _other_records(zone, stored)
         if getattr(zone, field)
     )
