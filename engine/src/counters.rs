@@ -85,12 +85,14 @@ impl Counts {
         self.socket_overflowed.fetch_add(count.into(), Ordering::Relaxed);
     }
 
-    /// Counts an accepted connection, and whether another one was closed for it.
-    pub fn count_connection(&self, displaced: bool) {
+    /// Counts an accepted connection.
+    pub fn count_connection(&self) {
         increment(&self.connections);
-        if displaced {
-            increment(&self.displaced);
-        }
+    }
+
+    /// Counts a connection that was closed to make room for another.
+    pub fn count_displaced(&self) {
+        increment(&self.displaced);
     }
 
     /// Counts a connection that was closed by a timeout.

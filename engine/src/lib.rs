@@ -5,6 +5,7 @@
 //! ```text
 //! serve              UDP datagrams in batches, from a socket or through AF_XDP; or a TCP stream
 //!   │  publish       the current snapshot, without a lock
+//!   │  serve::proxy  at a proxy address: the PROXY header names the client
 //!   │  serve::responder   responds, counts and logs, for all transports
 //!   ▼
 //! fast_path          one question for a steered name, no option but a client subnet: most queries

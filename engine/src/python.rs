@@ -12,12 +12,14 @@ use trunkline_xdp::Destination;
 
 use crate::client::{Client, Transport};
 use crate::error::Unreadable;
+use crate::network::Prefix;
 use crate::publish::Published;
 use crate::query_log::LogEntry;
 use crate::requests::DatagramRequest;
 use crate::respond::respond;
 use crate::serve::bind::{CannotBind, Descriptors};
 use crate::serve::interface::{Interface, InterfaceDescriptors};
+use crate::serve::proxy::{DropCause, Proxies};
 use crate::serve::Service;
 use crate::worker::Worker;
 
@@ -61,7 +63,7 @@ fn entry_tuple(entry: LogEntry) -> EntryTuple {
         entry.at,
         entry.client.address.to_canonical().to_string(),
         subnet,
-        entry.transport(),
+        entry.client.transport.name(),
         entry.question.map(|(name, kind)| (name.into_vec(), kind)),
         entry.code,
         entry.steered,
@@ -147,32 +149,56 @@ impl Engine {
         py: Python<'_>,
         listen: Vec<(String, u16)>,
         threads: usize,
+        proxied: bool,
     ) -> PyResult<Vec<(String, u16)>> {
         let mut wanted = Vec::new();
         for (host, port) in listen {
             wanted.push(SocketAddr::new(address(&host)?, port));
         }
-        let bound = py.detach(|| self.service().bind(&wanted, threads))?;
+        let bound = py.detach(|| self.service().bind(&wanted, threads, proxied))?;
         Ok(bound
             .into_iter()
             .map(|address| (address.ip().to_string(), address.port()))
             .collect())
     }
 
-    fn adopt(&self, given: Vec<SocketsTuple>) -> PyResult<()> {
+    fn adopt(&self, given: Vec<SocketsTuple>, proxied: bool) -> PyResult<()> {
         let mut descriptors = Vec::new();
         for (host, port, udp, tcp) in given {
             let address = SocketAddr::new(address(&host)?, port);
             descriptors.push(Descriptors { address, udp, tcp });
         }
-        Ok(self.service().adopt(&descriptors)?)
+        Ok(self.service().adopt(&descriptors, proxied)?)
     }
 
-    fn sockets(&self) -> Vec<SocketsTuple> {
-        let descriptors = self.service().descriptors().into_iter();
+    fn sockets(&self, proxied: bool) -> Vec<SocketsTuple> {
+        let descriptors = self.service().descriptors(proxied).into_iter();
         descriptors
             .map(|Descriptors { address, udp, tcp }| (address.ip().to_string(), address.port(), udp, tcp))
             .collect()
+    }
+
+    fn trust_proxies(&self, networks: Vec<(String, u8)>) -> PyResult<()> {
+        let mut prefixes = Vec::new();
+        for (host, length) in networks {
+            let prefix = Prefix::new(address(&host)?, length);
+            prefixes.push(
+                prefix.ok_or_else(|| PyValueError::new_err(format!("{host}/{length} is not a network")))?,
+            );
+        }
+        self.service().proxies = Arc::new(Proxies::new(prefixes.into()));
+        Ok(())
+    }
+
+    /// For each cause: its name, the number of drops, and the address of a recent sender.
+    fn proxy_drops(&self) -> Vec<(&'static str, u64, Option<String>)> {
+        let proxies = Arc::clone(&self.service().proxies);
+        let mut tuples = Vec::new();
+        for (cause, name) in DropCause::NAMES {
+            let (count, sender) = proxies.drops(cause);
+            tuples.push((name, count, sender.map(|sender| sender.to_string())));
+        }
+        tuples
     }
 
     /// Returns why the driver refused native mode, if it did.
@@ -312,13 +338,19 @@ impl Engine {
         Ok(self.published.requests.descriptor()?)
     }
 
-    /// Takes all requests: the datagrams, and the connections as descriptor, client address and received data.
+    /// Takes all requests: the datagrams, and the connections with the fields of the Python class `ConnectionRequest`.
     #[allow(clippy::type_complexity)]
-    fn take_requests(&self) -> (Vec<Request>, Vec<(RawFd, String, Vec<u8>)>) {
+    fn take_requests(&self) -> (Vec<Request>, Vec<(RawFd, String, &'static str, Vec<u8>)>) {
         let (datagrams, connections) = self.published.requests.take();
         let connections = connections.into_iter().map(|request| {
-            let client = request.client.to_canonical().to_string();
-            (request.stream.into_raw_fd(), client, request.received.into_vec())
+            let client = request.client.address.to_canonical().to_string();
+            let transport = request.client.transport.name();
+            (
+                request.stream.into_raw_fd(),
+                client,
+                transport,
+                request.received.into_vec(),
+            )
         });
         (
             datagrams.into_iter().map(Request).collect(),

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, PoisonError};
 use std::time::{SystemTime, UNIX_EPOCH};
 
-use crate::client::{Client, Transport};
+use crate::client::Client;
 use crate::outcome::Outcome;
 use crate::query::Query;
 use crate::rng::Rng;
@@ -69,14 +69,6 @@ impl LogEntry {
             answers: u16_at(response, ANSWER_COUNT_AT).unwrap_or(0),
             size: response.len(),
         })
-    }
-
-    /// "udp" or "tcp".
-    pub fn transport(&self) -> &'static str {
-        match self.client.transport {
-            Transport::Udp => "udp",
-            Transport::Tcp => "tcp",
-        }
     }
 }
 
@@ -203,6 +195,7 @@ impl Sampler {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::client::Transport;
 
     const QUERY: &[u8] = b"\x00\x07\x01\x00\x00\x01\x00\x00\x00\x00\x00\x00\x01W\x00\x00\x1c\x00\x01";
 

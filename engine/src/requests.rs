@@ -11,7 +11,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::{sync_channel, Receiver, SyncSender};
 use std::sync::{Mutex, OnceLock, PoisonError};
 
-use crate::client::Transport;
+use crate::client::{Client, Transport};
 use crate::serve::syscalls::{ReturnPath, Waker};
 use crate::wire::name::skip;
 use crate::wire::query::{Header, Question};
@@ -89,8 +89,8 @@ pub struct DatagramRequest {
 pub struct ConnectionRequest {
     /// The open connection.
     pub stream: OwnedFd,
-    /// The address of the client.
-    pub client: IpAddr,
+    /// The client. Its transport is UDP if a proxy forwards datagrams over the connection.
+    pub client: Client,
     /// What was received but not answered, beginning with the length of the request.
     pub received: Box<[u8]>,
 }
@@ -223,7 +223,10 @@ mod tests {
         for number in 0..MAX_WAITING_REQUESTS + 3 {
             requests.add_connection(ConnectionRequest {
                 stream: stream(),
-                client: [127, 0, 0, 1].into(),
+                client: Client {
+                    address: [127, 0, 0, 1].into(),
+                    transport: Transport::Tcp,
+                },
                 received: [number as u8].into(),
             });
         }

@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from ipaddress import IPv4Network, IPv6Network
 from itertools import chain
 from typing import NamedTuple
 
@@ -140,6 +141,8 @@ class ConnectionRequest(NamedTuple):
     """The open file descriptor, which the receiver closes."""
     client: str
     """The IP address of the client."""
+    transport: str
+    """The client's transport: "tcp", or "udp" if a proxy forwards its datagrams over the connection."""
     received: bytes
     """The bytes that were received but not answered: the two-byte length, the request, and perhaps further data."""
 
@@ -151,6 +154,16 @@ class Sockets(NamedTuple):
     port: int
     udp: Sequence[int]
     tcp: int
+
+
+class ProxyDrops(NamedTuple):
+    """The datagrams and connections that were dropped at the proxy addresses for one cause."""
+
+    cause: str
+    """One of "untrusted", "no_header" and "bad_header"."""
+    times: int
+    sender: str | None
+    """The IP address that a recent one came from."""
 
 
 class XdpSockets(NamedTuple):
@@ -239,24 +252,40 @@ class Engine:
         """
         return self._native.answer(message, client, tcp)
 
-    def bind(self, listen: Sequence[tuple[str, int]], *, threads: int = 1) -> list[tuple[str, int]]:
+    def bind(
+        self, listen: Sequence[tuple[str, int]], *, threads: int = 1, proxied: bool = False
+    ) -> list[tuple[str, int]]:
         """Bind UDP and TCP at each (IP address, port), all or none, and return the addresses.
 
         Port 0 chooses a free port. `threads` is the number of UDP threads for each address. Raises `AddressInUse` if
         another process uses an address, and `OSError` for other failures; both say what to do.
-        """
-        return self._native.bind(listen, threads)
 
-    def adopt(self, sockets: Sequence[Sockets]) -> None:
+        With `proxied` they are proxy addresses: each datagram and each connection must begin with a PROXY header, and
+        come from a network of `trust_proxies`.
+        """
+        return self._native.bind(listen, threads, proxied)
+
+    def adopt(self, sockets: Sequence[Sockets], *, proxied: bool = False) -> None:
         """Take over sockets that another process bound. The caller closes its own descriptors.
 
         Waiting queries are answered after `start`. Raises `OSError` if a descriptor is not open.
         """
-        self._native.adopt(sockets)
+        self._native.adopt(sockets, proxied)
 
-    def sockets(self) -> list[Sockets]:
-        """All sockets in the order in which they were bound or adopted. `stop` closes them."""
-        return [Sockets(*fields) for fields in self._native.sockets()]
+    def sockets(self, *, proxied: bool = False) -> list[Sockets]:
+        """The sockets of the ordinary or of the proxy addresses, in the order in which they were bound or adopted.
+
+        `stop` closes them.
+        """
+        return [Sockets(*fields) for fields in self._native.sockets(proxied)]
+
+    def trust_proxies(self, networks: Sequence[IPv4Network | IPv6Network]) -> None:
+        """Accept PROXY headers from these networks, and from no others. Call it before `start`."""
+        self._native.trust_proxies([(str(network.network_address), network.prefixlen) for network in networks])
+
+    def proxy_drops(self) -> list[ProxyDrops]:
+        """What was dropped at the proxy addresses since `trust_proxies`, for each cause."""
+        return [ProxyDrops(*fields) for fields in self._native.proxy_drops()]
 
     def attach_xdp(
         self, name: str, index: int, queues: int, *, native: bool = True, zero_copy: bool = True

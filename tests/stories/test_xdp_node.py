@@ -25,6 +25,7 @@ from tests.stories.programs import Program, running_program
 from tests.stories.streams import Stream
 from tests.support import through_xdp
 from tests.support.processes import environment
+from tests.support.proxy_headers import proxy_header
 from tests.support.waiting import TIMEOUT, eventually
 
 pytestmark = pytest.mark.needs_root
@@ -97,6 +98,18 @@ def test_without_privileges_it_is_replaced_without_loss_and_leaves_no_filter(pai
         assert has_filter(pair)
         node.end(signal.SIGKILL)
         eventually(lambda: not has_filter(pair))
+
+
+def test_a_proxy_address_on_the_interface_needs_its_header(pair: Pair, folder: Path) -> None:
+    options = ["--dns-proxy", f"{SERVER.ipv4}:54", "--dns-proxy-from", CLIENT.ipv4, "--user", "nobody"]
+    with running(folder / "state", *options) as node:
+        with pair.client.entered(), socket.socket(type=socket.SOCK_DGRAM) as proxy:
+            proxy.settimeout(TIMEOUT)
+            proxy.sendto(query(1), (SERVER.ipv4, 54))
+            proxy.sendto(proxy_header("192.0.2.53") + query(2), (SERVER.ipv4, 54))
+            assert dns.message.from_wire(proxy.recv(4096)).id == 2
+        assert metric(node, 'dns_proxy_dropped_total{why="no_header"}') == 1
+        assert answers_through_xdp(node, pair)
 
 
 def test_as_a_service_it_gives_up_capabilities_and_answers_what_waits_at_its_end(pair: Pair, folder: Path) -> None:

@@ -30,6 +30,11 @@ pub trait Datagrams {
     /// The datagrams from the index `first` on. A datagram is sent back only if it is turned into a response.
     fn iter_from(&mut self, first: usize) -> impl Iterator<Item = (&mut Datagram, impl Sender)>;
 
+    /// Whether the addresses of the senders may be forged, so that rate limits apply.
+    fn may_be_forged(&self) -> bool {
+        true
+    }
+
     /// Leaves the datagram with this index unanswered.
     fn discard(&mut self, index: usize) {
         if let Some((datagram, _)) = self.iter_from(index).next() {
@@ -57,7 +62,10 @@ pub fn answer_batch(
 ) {
     worker.begin_batch();
     let snapshot = context.published.current();
-    let responder = Responder::for_datagrams(context, &snapshot, overload, worker);
+    let mut responder = Responder::for_datagrams(context, &snapshot, overload, worker);
+    if !batch.may_be_forged() {
+        responder.lift_rate_limits();
+    }
     let mut started_count = 0;
     while started_count < batch.received() {
         let first = started_count;

@@ -25,6 +25,8 @@ pub struct Bound {
     pub overflows: Vec<Overflow>,
     /// The listening socket.
     pub tcp: TcpListener,
+    /// This is a proxy address: each datagram and each connection must begin with a PROXY header.
+    pub is_proxied: bool,
 }
 
 /// The file descriptors of one address's sockets, for handing them to another process.
@@ -44,6 +46,7 @@ impl Bound {
             overflows: udp.iter().map(Overflow::of).collect(),
             udp: udp.into_iter().map(Arc::new).collect(),
             tcp: TcpListener::from(tcp),
+            is_proxied: false,
         }
     }
 

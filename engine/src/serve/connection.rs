@@ -2,7 +2,7 @@
 //!
 //! A client may send several queries without waiting for responses. If it does not read the responses, no
 //! further queries are received. When a request for Python or a signed query arrives, Python takes over the
-//! connection.
+//! connection. A connection from a proxy begins with a PROXY header, which names the client of all its queries.
 
 use std::io::{self, ErrorKind, Read, Write};
 use std::net::{IpAddr, TcpStream};
@@ -11,6 +11,7 @@ use std::os::fd::AsRawFd;
 use crate::client::{Client, Transport};
 use crate::requests::{ConnectionRequest, RequestKinds};
 use crate::serve::buffered_stream::{first_message, message_length, BufferedStream};
+use crate::serve::proxy::header::{Header, HeaderError};
 use crate::serve::responder::{Disposition, Responder};
 use crate::serve::syscalls::{Epoll, Interest};
 use crate::serve::ServeContext;
@@ -25,7 +26,9 @@ pub const MAX_QUERY_LENGTH: usize = 4096;
 /// Works with any non-blocking stream, so that fuzz tests can split the data anywhere.
 pub struct Connection<S = TcpStream> {
     stream: BufferedStream<S>,
-    address: IpAddr,
+    client: Client,
+    /// The PROXY header is not complete yet, so `client` is still the proxy.
+    awaits_header: bool,
     /// Nothing more is received. The connection is closed when all output was sent.
     closing: bool,
     /// The next message is for Python.
@@ -45,6 +48,18 @@ pub struct Progress {
     pub partial_query: bool,
     /// All responses were sent, and the next message is for Python.
     pub has_request: bool,
+    /// The address of the client, if a PROXY header has just named it.
+    pub new_client: Option<IpAddr>,
+}
+
+impl Progress {
+    const AWAITING_HEADER: Self = Self {
+        interest: Interest::READ,
+        progressed: false,
+        partial_query: false,
+        has_request: false,
+        new_client: None,
+    };
 }
 
 impl<S: Read + Write> Connection<S> {
@@ -52,10 +67,22 @@ impl<S: Read + Write> Connection<S> {
     pub fn new(stream: S, address: IpAddr) -> Self {
         Self {
             stream: BufferedStream::new(stream),
-            address,
+            client: Client {
+                address,
+                transport: Transport::Tcp,
+            },
+            awaits_header: false,
             closing: false,
             has_request: false,
             interest: Interest::READ,
+        }
+    }
+
+    /// A new connection from a trusted proxy, which must begin with a PROXY header.
+    pub fn from_proxy(stream: S, proxy: IpAddr) -> Self {
+        Self {
+            awaits_header: true,
+            ..Self::new(stream, proxy)
         }
     }
 
@@ -69,6 +96,14 @@ impl<S: Read + Write> Connection<S> {
     ) -> io::Result<Progress> {
         if self.may_read() {
             self.closing = self.stream.receive()?;
+        }
+        let mut new_client = None;
+        if self.awaits_header {
+            new_client = self.remove_header(context)?;
+            if new_client.is_none() {
+                self.stream.free_memory();
+                return Ok(Progress::AWAITING_HEADER);
+            }
         }
         let mut has_answered = false;
         let mut has_sent_all = false;
@@ -96,7 +131,28 @@ impl<S: Read + Write> Connection<S> {
             progressed: has_answered || has_sent_all,
             partial_query: !self.stream.input.is_empty(),
             has_request,
+            new_client,
         })
+    }
+
+    /// Removes the PROXY header from the input, and returns the address of its client; nothing while it is incomplete.
+    fn remove_header(&mut self, context: &ServeContext) -> io::Result<Option<IpAddr>> {
+        let proxy = self.client.address;
+        match Header::read(&self.stream.input) {
+            Ok(header) => {
+                self.stream.input.drain(..header.length);
+                self.client = header.client_or(proxy);
+                self.awaits_header = false;
+                Ok(Some(self.client.address))
+            }
+            Err(HeaderError::Incomplete) if !self.closing => Ok(None),
+            // Load balancers check a port by connecting and closing, which is not a fault.
+            Err(_) if self.stream.input.is_empty() => Err(ErrorKind::UnexpectedEof.into()),
+            Err(error) => {
+                context.proxies.count_drop(error.into(), proxy);
+                Err(ErrorKind::InvalidData.into())
+            }
+        }
     }
 
     /// Nothing more is received while a whole query waits: otherwise a client that does not read its responses could
@@ -117,18 +173,17 @@ impl<S: Read + Write> Connection<S> {
         worker: &mut Worker,
         scratch: &mut Vec<u8>,
     ) -> io::Result<bool> {
-        let client = Client {
-            address: self.address,
-            transport: Transport::Tcp,
-        };
         let mut processed_bytes = 0;
         while self.stream.has_room() {
             let Some(message) = first_message(&self.stream.input[processed_bytes..]) else {
                 break;
             };
             let snapshot = context.published.current();
-            let responder = Responder::without_limits(context, &snapshot, worker);
-            match responder.answer(message, client, worker, scratch) {
+            let responder = match self.client.transport {
+                Transport::Tcp => Responder::without_limits(context, &snapshot, worker),
+                Transport::Udp => Responder::for_forwarded_datagram(context, &snapshot, worker),
+            };
+            match responder.answer(message, self.client, worker, scratch) {
                 Disposition::Send => {
                     processed_bytes += 2 + message.len();
                     let length = u16::try_from(scratch.len()).map_err(|_| ErrorKind::InvalidData)?;
@@ -159,7 +214,7 @@ impl<S: Read + Write> Connection<S> {
     /// as soon as it is known that the message is not such a request.
     fn examine_long_message(&mut self, requests: RequestKinds) {
         let partial_message = &self.stream.input[2..];
-        self.has_request = requests.include(partial_message, Transport::Tcp);
+        self.has_request = requests.include(partial_message, self.client.transport);
         let is_undecided = requests.any() && partial_message.len() < QUESTION_AT;
         if !(self.has_request || is_undecided) {
             self.closing = true;
@@ -173,7 +228,7 @@ impl Connection {
     pub fn into_request(self) -> ConnectionRequest {
         ConnectionRequest {
             stream: self.stream.socket.into(),
-            client: self.address,
+            client: self.client,
             received: self.stream.input.into(),
         }
     }
@@ -193,6 +248,7 @@ mod tests {
     use super::*;
     use crate::example::change_of;
     use crate::serve::buffered_stream::{MAX_OUTPUT_BYTES, READ_SIZE};
+    use crate::serve::proxy::header::tests::{header, IPV4};
     use std::net::TcpListener;
 
     const QUERY: &[u8] = b"\x00\x11\x00\x07\x00\x00\x00\x01\x00\x00\x00\x00\x00\x00\x00\x00\x01\x00\x01";
@@ -366,6 +422,24 @@ mod tests {
         assert!(converse_with(&mut connection, updates).unwrap().has_request);
         assert!(converse_with(&mut scripted(&[long], 0), RequestKinds(1)).is_err());
         assert!(converse(&mut scripted(&[&long[..3]], 0)).is_err());
+    }
+
+    #[test]
+    fn a_proxy_header_may_be_split_anywhere_and_is_no_progress() {
+        let header = header(0x21, 0x11, IPV4);
+        let bytes: &'static [u8] = [&header, QUERY, QUERY].concat().leak();
+        for split in 1..=header.len() {
+            let script = Script(vec![&bytes[..split], &bytes[split..]], 0);
+            let mut connection = Connection::from_proxy(script, [127, 0, 0, 1].into());
+            let first = converse(&mut connection).unwrap();
+            assert!(!first.progressed && first.interest.read, "{split}");
+            let second = converse(&mut connection).unwrap();
+            assert_eq!(
+                first.new_client.xor(second.new_client),
+                Some([192, 0, 2, 7].into())
+            );
+            assert_eq!(connection.stream.output.len(), 2 * QUERY.len(), "{split}");
+        }
     }
 
     #[test]

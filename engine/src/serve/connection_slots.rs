@@ -93,13 +93,9 @@ impl ConnectionSlots {
         max_total: usize,
         per_network: usize,
     ) -> Admitted {
-        let ranks_of_network = self.networks.get(&network);
-        let displaced = match ranks_of_network {
-            Some(ranks_of_network) if ranks_of_network.len() >= per_network.max(1) => {
-                ranks_of_network.first().copied()
-            }
-            _ if self.taken() >= max_total => self.first_to_close(),
-            _ => None,
+        let displaced = match self.first_to_close_in(network, per_network) {
+            None if self.taken() >= max_total => self.first_to_close(),
+            rank => rank,
         };
         if let Some(rank) = displaced {
             self.release(rank.slot);
@@ -113,6 +109,15 @@ impl ConnectionSlots {
             slot,
             displaced: displaced.is_some(),
         }
+    }
+
+    /// Counts a connection for another network from now on; its timeout continues. If that network has reached its
+    /// limit, returns the slot of one of its other connections, which must be closed.
+    pub fn move_to(&mut self, slot: usize, network: Network, per_network: usize) -> Option<usize> {
+        let occupant = self.take(slot)?;
+        let displaced = self.first_to_close_in(network, per_network);
+        self.put(slot, network, occupant.rank.stage, occupant.rank.since);
+        displaced.map(|rank| rank.slot)
     }
 
     /// Sets the stage of a connection, which begins now.
@@ -161,6 +166,12 @@ impl ConnectionSlots {
         };
         let next = self.by_rank.range(lowest_rank..).next();
         next.filter(|rank| rank.stage == stage)
+    }
+
+    /// The connection that makes room for another one of its network; nothing if the network is below its limit.
+    fn first_to_close_in(&self, network: Network, per_network: usize) -> Option<Rank> {
+        let ranks = self.networks.get(&network)?;
+        ranks.first().copied().filter(|_| ranks.len() >= per_network)
     }
 
     /// Takes the oldest connections of the earliest stage, and chooses one from the network with the most connections.
@@ -273,6 +284,15 @@ mod tests {
         slots.set_stage(0, Stage::Idle, at(5));
         assert_eq!(slots.admit(network(1), at(6), 4, 2), displacing(1));
         assert_eq!(slots.taken(), 3);
+    }
+
+    #[test]
+    fn a_moved_connection_counts_for_its_new_network_and_keeps_its_timeout() {
+        let (mut slots, _) = admitted(&[1, 2, 2]);
+        assert_eq!(slots.move_to(1, network(2), 2), None);
+        assert_eq!(slots.move_to(0, network(2), 2), Some(1));
+        assert_eq!(slots.overdue(at(6), TIMEOUTS, 4), Some(0));
+        assert_eq!(slots.admit(network(1), at(6), 4, 1), free(3));
     }
 
     #[test]

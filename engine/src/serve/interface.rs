@@ -128,7 +128,7 @@ impl Interface {
     /// Prepares a thread for each queue that has none yet.
     pub fn threads(&mut self, bound: &[Bound]) -> Vec<QueueThread> {
         let mut sockets = Vec::new();
-        for bound in bound {
+        for bound in bound.iter().filter(|bound| !bound.is_proxied) {
             if let Some(socket) = bound.udp.first() {
                 sockets.push((bound.address, Arc::clone(socket)));
             }

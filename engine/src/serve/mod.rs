@@ -7,6 +7,7 @@ pub mod connection;
 pub mod connection_slots;
 pub mod interface;
 pub mod overflow;
+pub mod proxy;
 pub mod responder;
 pub mod syscalls;
 pub mod tcp;
@@ -23,7 +24,9 @@ use crate::counters::{Counters, Counts};
 use crate::publish::Published;
 use crate::serve::bind::{bind, Bound, CannotBind, Descriptors};
 use crate::serve::interface::Interface;
+use crate::serve::proxy::Proxies;
 use crate::serve::syscalls::{SignalsBlocked, Waker};
+use crate::serve::tcp::Listener;
 
 /// How many more rounds of receiving and answering a stopping thread makes, at most.
 ///
@@ -37,6 +40,8 @@ pub struct ServeContext {
     pub published: Arc<Published>,
     /// The counters of this thread.
     pub counts: Arc<Counts>,
+    /// Who may send to the proxy addresses.
+    pub proxies: Arc<Proxies>,
     stop: Arc<Stop>,
 }
 
@@ -47,6 +52,7 @@ impl ServeContext {
         Ok(Self {
             published,
             counts: Arc::default(),
+            proxies: Arc::default(),
             stop: Stop::new()?,
         })
     }
@@ -86,32 +92,46 @@ pub struct Service {
     serving: Vec<Bound>,
     /// The interfaces whose queries are answered through AF_XDP. Their addresses must be bound before the start.
     pub interfaces: Vec<Interface>,
+    /// Who may send to the proxy addresses. It must be set before the start.
+    pub proxies: Arc<Proxies>,
     running: Vec<JoinHandle<()>>,
     stop_signal: Option<Arc<Stop>>,
 }
 
 impl Service {
     /// Binds UDP and TCP at each address, with one UDP socket per thread. If one address fails, none stays
-    /// bound. Returns the addresses with the assigned ports.
-    pub fn bind(&mut self, listen: &[SocketAddr], threads: usize) -> Result<Vec<SocketAddr>, CannotBind> {
+    /// bound. Returns the addresses with the assigned ports. With `is_proxied` they are proxy addresses.
+    pub fn bind(
+        &mut self,
+        listen: &[SocketAddr],
+        threads: usize,
+        is_proxied: bool,
+    ) -> Result<Vec<SocketAddr>, CannotBind> {
         let bound = listen.iter().map(|&address| bind(address, threads));
         let bound: Vec<_> = bound.collect::<Result<_, _>>()?;
         let addresses = bound.iter().map(|bound| bound.address).collect();
-        self.bound.extend(bound);
+        self.add(bound, is_proxied);
         Ok(addresses)
     }
 
     /// Takes over sockets that another process bound. Queries that wait in them are not lost.
-    pub fn adopt(&mut self, descriptors: &[Descriptors]) -> io::Result<()> {
+    pub fn adopt(&mut self, descriptors: &[Descriptors], is_proxied: bool) -> io::Result<()> {
         let adopted: Vec<_> = descriptors.iter().map(Bound::adopt).collect::<Result<_, _>>()?;
-        self.bound.extend(adopted);
+        self.add(adopted, is_proxied);
         Ok(())
     }
 
-    /// All sockets, in the order in which they were bound or adopted.
-    pub fn descriptors(&self) -> Vec<Descriptors> {
+    fn add(&mut self, sockets: Vec<Bound>, is_proxied: bool) {
+        for bound in sockets {
+            self.bound.push(Bound { is_proxied, ..bound });
+        }
+    }
+
+    /// The sockets of the proxy addresses or of the others, in the order in which they were bound or adopted.
+    pub fn descriptors(&self, is_proxied: bool) -> Vec<Descriptors> {
         let sockets = self.serving.iter().chain(&self.bound);
-        sockets.map(Bound::descriptors).collect()
+        let selected = sockets.filter(|bound| bound.is_proxied == is_proxied);
+        selected.map(Bound::descriptors).collect()
     }
 
     /// Starts the threads.
@@ -124,18 +144,21 @@ impl Service {
         let context = || ServeContext {
             published: Arc::clone(published),
             counts: counters.for_thread(),
+            proxies: Arc::clone(&self.proxies),
             stop: Arc::clone(&stop),
         };
         let _blocked = SignalsBlocked::new();
         let mut listeners = Vec::new();
         for bound in self.bound.drain(..) {
+            let is_proxied = bound.is_proxied;
             for (socket, &overflow) in bound.udp.iter().zip(&bound.overflows) {
                 let socket = Arc::clone(socket);
                 let context = context();
-                let serve = move || drop(udp::serve(&socket, overflow, &context));
+                let serve = move || drop(udp::serve(&socket, is_proxied, overflow, &context));
                 self.running.push(spawn("dns-udp", serve)?);
             }
-            listeners.push(bound.tcp.try_clone()?);
+            let socket = bound.tcp.try_clone()?;
+            listeners.push(Listener { socket, is_proxied });
             self.serving.push(bound);
         }
         for interface in &mut self.interfaces {

@@ -38,6 +38,8 @@ pub struct Responder<'a> {
     snapshot: &'a Snapshot,
     /// Rate limits apply to the responses.
     is_limited: bool,
+    /// The messages are datagrams that a proxy forwards over TCP.
+    is_forwarded: bool,
     /// Under overload, the responses that floods cause are dropped, so that others need not be.
     overload: Option<Overload>,
 }
@@ -66,8 +68,28 @@ impl<'a> Responder<'a> {
             context,
             snapshot,
             is_limited: false,
+            is_forwarded: false,
             overload: None,
         }
+    }
+
+    /// A responder for a datagram that a proxy forwards over TCP. Rate limits truncate its response instead of dropping
+    /// it, because the proxy would wait for the response, and then send the query again.
+    #[inline(never)]
+    pub fn for_forwarded_datagram(
+        context: &'a ServeContext,
+        snapshot: &'a Snapshot,
+        worker: &mut Worker,
+    ) -> Self {
+        Self {
+            is_forwarded: true,
+            ..Self::for_datagrams(context, snapshot, None, worker)
+        }
+    }
+
+    /// Applies no rate limits from now on.
+    pub fn lift_rate_limits(&mut self) {
+        self.is_limited = false;
     }
 
     /// The snapshot that messages are answered from.
@@ -96,7 +118,7 @@ impl<'a> Responder<'a> {
             return Disposition::Discard;
         };
         // Python takes over the whole connection, beginning with this query.
-        if outcome.signed && client.transport == Transport::Tcp {
+        if outcome.signed && (client.transport == Transport::Tcp || self.is_forwarded) {
             worker.sampler.reset();
             return Disposition::PythonAnswers;
         }
@@ -134,7 +156,10 @@ impl<'a> Responder<'a> {
         }
         let action = if self.is_limited {
             let limits = self.snapshot.limits();
-            worker.limiter.check(limits, client_address(), outcome, response)
+            match worker.limiter.check(limits, client_address(), outcome, response) {
+                Action::Drop if self.is_forwarded => Action::Slip,
+                action => action,
+            }
         } else {
             Action::Send
         };

@@ -15,6 +15,7 @@ use crate::rate_limit::limits::Limits;
 use crate::serve::buffered_stream::would_block;
 use crate::serve::connection::{Connection, Progress};
 use crate::serve::connection_slots::{ConnectionSlots, Stage, Timeouts};
+use crate::serve::proxy::DropCause;
 use crate::serve::syscalls::{max_descriptors, Epoll, Event, Interest};
 use crate::serve::{ServeContext, MAX_DRAIN_ROUNDS};
 use crate::snapshot::Snapshot;
@@ -32,8 +33,16 @@ const DELAY_AFTER_ERROR: Duration = Duration::from_millis(10);
 const MAX_ACCEPTS_AT_ONCE: usize = 64;
 const MAX_EVENTS_AT_ONCE: usize = 64;
 
+/// A listening socket.
+pub struct Listener {
+    /// The socket.
+    pub socket: TcpListener,
+    /// Its connections come from proxies, and must begin with a PROXY header.
+    pub is_proxied: bool,
+}
+
 /// Serves connections to `listeners`. When stopped, answers what has already been received.
-pub fn serve(listeners: Vec<TcpListener>, context: &ServeContext) -> io::Result<()> {
+pub fn serve(listeners: Vec<Listener>, context: &ServeContext) -> io::Result<()> {
     let mut server = Server::new(listeners, context)?;
     let mut events = [Event { events: 0, u64: 0 }; MAX_EVENTS_AT_ONCE];
     let started = Instant::now();
@@ -78,7 +87,7 @@ pub fn serve(listeners: Vec<TcpListener>, context: &ServeContext) -> io::Result<
 struct Server<'d> {
     context: &'d ServeContext,
     epoll: Epoll,
-    listeners: Vec<TcpListener>,
+    listeners: Vec<Listener>,
     slots: ConnectionSlots,
     connections: Vec<Option<Connection>>,
     /// The number of connections that the file descriptors allow, whatever the settings are.
@@ -88,11 +97,11 @@ struct Server<'d> {
 }
 
 impl<'d> Server<'d> {
-    fn new(listeners: Vec<TcpListener>, context: &'d ServeContext) -> io::Result<Self> {
+    fn new(listeners: Vec<Listener>, context: &'d ServeContext) -> io::Result<Self> {
         let epoll = Epoll::new()?;
         for (number, listener) in listeners.iter().enumerate() {
-            listener.set_nonblocking(true)?;
-            epoll.add(listener.as_raw_fd(), number as u64, Interest::READ)?;
+            listener.socket.set_nonblocking(true)?;
+            epoll.add(listener.socket.as_raw_fd(), number as u64, Interest::READ)?;
         }
         epoll.add(
             context.waker().as_raw_fd(),
@@ -126,9 +135,14 @@ impl<'d> Server<'d> {
 
     /// Accepts new connections, but not so many at once that existing ones have to wait.
     fn accept(&mut self, listener: usize, now: Duration) {
+        let is_proxied = self.listeners[listener].is_proxied;
+        let proxies = &self.context.proxies;
         for _ in 0..MAX_ACCEPTS_AT_ONCE {
-            match self.listeners[listener].accept() {
-                Ok((stream, address)) => self.add_connection(stream, address.ip(), now),
+            match self.listeners[listener].socket.accept() {
+                Ok((_closed, address)) if is_proxied && !proxies.trusts(address.ip()) => {
+                    proxies.count_drop(DropCause::Untrusted, address.ip());
+                }
+                Ok((stream, address)) => self.add_connection(stream, address.ip(), is_proxied, now),
                 Err(error) if would_block(&error) => return,
                 // For example, no free file descriptor. The connection stays in the queue; an immediate retry would
                 // fail too.
@@ -137,7 +151,7 @@ impl<'d> Server<'d> {
         }
     }
 
-    fn add_connection(&mut self, stream: TcpStream, address: IpAddr, now: Duration) {
+    fn add_connection(&mut self, stream: TcpStream, address: IpAddr, is_proxied: bool, now: Duration) {
         // These calls fail only if the connection is already closed.
         let ready = stream
             .set_nonblocking(true)
@@ -145,22 +159,24 @@ impl<'d> Server<'d> {
         if ready.is_err() {
             return;
         }
-        let slot = self.slot_for(address, now);
+        let slot = self.slot_for(address, is_proxied, now);
         let number = self.event_number(slot);
         match self.epoll.add(stream.as_raw_fd(), number, Interest::READ) {
+            Ok(()) if is_proxied => self.connections[slot] = Some(Connection::from_proxy(stream, address)),
             Ok(()) => self.connections[slot] = Some(Connection::new(stream, address)),
             Err(_) => self.slots.release(slot),
         }
     }
 
     /// A free slot. If necessary, another connection is closed.
-    fn slot_for(&mut self, address: IpAddr, now: Duration) -> usize {
+    fn slot_for(&mut self, address: IpAddr, is_proxied: bool, now: Duration) -> usize {
         let snapshot = self.context.published.current();
         let limits = snapshot.limits();
-        let per_network = if limits.exempts(address) {
+        // A proxy connects for many networks. Their limits apply when the header has named the client.
+        let per_network = if is_proxied {
             usize::MAX
         } else {
-            limits.connections_per_network as usize
+            connections_per_network(limits, address)
         };
         let admitted = self.slots.admit(
             Network::of(address),
@@ -170,12 +186,22 @@ impl<'d> Server<'d> {
         );
         if admitted.displaced {
             self.connections[admitted.slot] = None;
+            self.context.counts.count_displaced();
         }
         if admitted.slot == self.connections.len() {
             self.connections.push(None);
         }
-        self.context.counts.count_connection(admitted.displaced);
+        self.context.counts.count_connection();
         admitted.slot
+    }
+
+    /// Counts a connection from a proxy for the network of its client. If necessary, another connection is closed.
+    fn assign_to_client(&mut self, slot: usize, client: IpAddr) {
+        let per_network = connections_per_network(self.context.published.current().limits(), client);
+        if let Some(displaced) = self.slots.move_to(slot, Network::of(client), per_network) {
+            self.close(displaced);
+            self.context.counts.count_displaced();
+        }
     }
 
     fn max_connections(&self, limits: &Limits) -> usize {
@@ -204,12 +230,15 @@ impl<'d> Server<'d> {
         };
         match progress {
             Ok(progress) if progress.has_request => self.hand_over(slot),
-            Ok(progress) => self.update_stage(slot, progress, now),
+            Ok(progress) => self.update_slot(slot, progress, now),
             Err(_) => self.close(slot),
         }
     }
 
-    fn update_stage(&mut self, slot: usize, progress: Progress, now: Duration) {
+    fn update_slot(&mut self, slot: usize, progress: Progress, now: Duration) {
+        if let Some(client) = progress.new_client {
+            self.assign_to_client(slot, client);
+        }
         let stage = if progress.partial_query {
             Stage::Asking
         } else {
@@ -266,6 +295,14 @@ impl<'d> Server<'d> {
     }
 }
 
+fn connections_per_network(limits: &Limits, client: IpAddr) -> usize {
+    if limits.exempts(client) {
+        usize::MAX
+    } else {
+        limits.connections_per_network as usize
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -280,8 +317,12 @@ mod tests {
 
     /// A server that has accepted this many connections.
     fn serving(context: &ServeContext, count: usize) -> (Server<'_>, Vec<TcpStream>) {
-        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
-        let address = listener.local_addr().unwrap();
+        let socket = TcpListener::bind("127.0.0.1:0").unwrap();
+        let address = socket.local_addr().unwrap();
+        let listener = Listener {
+            socket,
+            is_proxied: false,
+        };
         let clients = (0..count).map(|_| TcpStream::connect(address).unwrap()).collect();
         let mut server = Server::new(vec![listener], context).unwrap();
         server.handle(0, Duration::ZERO);
@@ -370,7 +411,7 @@ mod tests {
             send_and_handle(&mut server, &mut clients[slot], QUERY, SECOND);
         }
         server.descriptor_limit = 3;
-        let address = server.listeners[0].local_addr().unwrap();
+        let address = server.listeners[0].socket.local_addr().unwrap();
         let _newest = TcpStream::connect(address).unwrap();
         server.handle(0, SECOND);
         assert_eq!(server.slots.taken(), 3);

@@ -9,6 +9,7 @@ use std::time::Duration;
 use crate::datagram::MAX_QUERY_LENGTH;
 use crate::serve::batch::answer_batch;
 use crate::serve::overflow::Overflow;
+use crate::serve::proxy::datagrams::answer_proxied_batch;
 use crate::serve::syscalls::{set_receive_timeout, wait_for_any, Batch};
 use crate::serve::{ServeContext, MAX_DRAIN_ROUNDS};
 use crate::worker::Worker;
@@ -21,7 +22,14 @@ const DELAY_AFTER_ERROR: Duration = Duration::from_millis(1);
 const RECEIVE_TIMEOUT: Duration = Duration::from_millis(10);
 
 /// Answers queries that arrive at `socket`. When stopped, answers the queries that still wait in the socket.
-pub fn serve(socket: &Arc<OwnedFd>, mut overflow: Overflow, context: &ServeContext) -> io::Result<()> {
+///
+/// With `is_proxied`, each datagram must begin with a PROXY header.
+pub fn serve(
+    socket: &Arc<OwnedFd>,
+    is_proxied: bool,
+    mut overflow: Overflow,
+    context: &ServeContext,
+) -> io::Result<()> {
     set_receive_timeout(socket, RECEIVE_TIMEOUT)?;
     let mut batch = Batch::of(Arc::clone(socket), BATCH_SIZE);
     // The buffer for responses that the fast path cannot write.
@@ -39,7 +47,11 @@ pub fn serve(socket: &Arc<OwnedFd>, mut overflow: Overflow, context: &ServeConte
         match batch.receive(is_busy && !is_stopping) {
             Ok(received) => {
                 let overload = overflow.check(socket, received, &context.counts);
-                answer_batch(&mut batch, overload, context, &mut worker, &mut response);
+                if is_proxied {
+                    answer_proxied_batch(&mut batch, overload, context, &mut worker, &mut response);
+                } else {
+                    answer_batch(&mut batch, overload, context, &mut worker, &mut response);
+                }
                 batch.send();
                 is_busy = true;
             }

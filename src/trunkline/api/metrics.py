@@ -117,6 +117,9 @@ class _CurrentMetrics(Collector):
         yield counter("dns_query_log_lost", help_text, counters.samples_lost)
         help_text = "Messages other than queries that were dropped, because too many arrived at once."
         yield counter("dns_requests_lost", help_text, counters.requests_lost)
+        proxy_drops = {drops.cause: drops.times for drops in self.node.engine.proxy_drops()}
+        help_text = "Datagrams and connections that were dropped at --dns-proxy: untrusted, no_header or bad_header."
+        yield counter("dns_proxy_dropped", help_text, proxy_drops, "why")
 
     def _xdp(self) -> Iterator[Metric]:
         states = self.node.engine.xdp_states()

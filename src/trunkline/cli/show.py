@@ -149,9 +149,11 @@ def _render_all(node: NodeStatus, pages: Mapping[str, StatusPage[object]]) -> Ou
     state = readiness(node)
     if state == "ready" and node.problems:
         state = "degraded"
+    proxies = ", ".join(node.dns_proxy_from)
     rows: list[tuple[str, str | Text]] = [
         ("node", Text.assemble(state_text(state), f": {node.because}")),
         ("DNS", ", ".join(node.dns)),
+        *(("PROXY protocol", f"{address}, from {proxies}") for address in node.dns_proxy),
         *(("AF_XDP", f"{xdp.interface}: {xdp.mode} mode, queues: {xdp.queues}") for xdp in node.dns_xdp),
         ("line table", node.line_table),
         ("objects", document_counts(node.documents) or "none yet: trunkline apply PATH"),

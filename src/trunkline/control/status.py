@@ -63,6 +63,8 @@ def node_status(node: Node) -> NodeStatus:
         held_reason=held.reason if held else None,
         problems=problems(node),
         dns_xdp=tuple(XdpStatus(state.interface, state.mode, state.queues) for state in xdp_interfaces),
+        dns_proxy=tuple(join_host_port(host, port) for host, port in node.dns_proxy),
+        dns_proxy_from=node.trusted_proxies,
     )
 
 

@@ -49,6 +49,7 @@ from trunkline.node.loops.location_lines import LocationLines
 from trunkline.node.loops.loop import Loop, Trigger
 from trunkline.node.loops.overload import LostQueryWatch, OverloadWatch, lost_queries
 from trunkline.node.loops.overrides import MaintenanceStarts, OverrideEnds
+from trunkline.node.loops.proxy_drops import ProxyDropWatch
 from trunkline.node.loops.rankings import Rankings
 from trunkline.node.loops.retention import Retention
 from trunkline.node.loops.runner import LoopRunner
@@ -107,6 +108,10 @@ class Node:
         """The name of this node, which is also the name of its location."""
         self.dns: tuple[tuple[str, int], ...] = ()
         """The addresses and ports at which the engine listens."""
+        self.dns_proxy: tuple[tuple[str, int], ...] = ()
+        """The addresses and ports at which the engine listens for proxies."""
+        self.trusted_proxies: tuple[str, ...] = ()
+        """The networks that may send to `dns_proxy`."""
         self.known_addresses: Sequence[str] = ()
         """The addresses from which other name servers accept NOTIFY and transfer requests; empty: any."""
         self.problems = Problems(self._problem_changed)
@@ -209,6 +214,7 @@ class Node:
             BlindSpotWatch(self.health, lambda: self.publisher.compiled.config, self.place, check_problems.has_fault),
             self.overload,
             LostQueryWatch(partial(lost_queries, self.engine)),
+            ProxyDropWatch(self.engine.proxy_drops),
         )
 
     async def run(self) -> None:

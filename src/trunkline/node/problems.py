@@ -39,6 +39,9 @@ OVERLOAD = "overload"
 DNS_OVERLOAD = "dns_overload"
 """The code for more queries than this node can answer."""
 
+DNS_PROXY = "dns_proxy"
+"""The code for messages that are dropped at the addresses for proxies."""
+
 SHARED = frozenset({ROLLOUT, CLOCKS, CANNOT_CHECK, LOCATIONS_SILENT, LOCATIONS_CUT_OFF})
 """Problems that several nodes have at the same time. Only one node sends the alert."""
 

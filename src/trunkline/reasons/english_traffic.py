@@ -9,6 +9,13 @@ TRAFFIC: Mapping[str, str] = {
     "capacity_needed": "{name} would get {rate} queries/s, {percent} % of its capacity of {capacity}",
     "overload": "overload: {causes:; }[; and {more} more] | add a server, bring a failed one back, or correct the "
     "capacity",
+    "dns_proxy": "messages to --dns-proxy are dropped: {causes:; }",
+    "proxy_untrusted": "{sender} is not a trusted proxy | if it is your proxy, add it to --dns-proxy-from; otherwise "
+    "close the port to it",
+    "proxy_no_header": "{sender} sends no PROXY header of version 2 | turn on that version in the proxy, or send "
+    "plain DNS to --dns",
+    "proxy_bad_header": "{sender} sends an invalid PROXY header | have the proxy send the client's IP address and "
+    "transport, in a header of at most 1,024 bytes",
     "dns_overload": "queries are dropped, because more arrive than this node can answer | look for a flood in the "
     "query log and limit its rate, or start the node with more --threads",
     "traffic_counted": "DNS queries of the last {seconds} s, at this node only",

@@ -253,7 +253,8 @@ class NodeStatus:
 
     `stale` says that its answers may be outdated. `held` says why the brake holds changes; it is empty if the brake
     holds none. `problems` are the parts of the node that do not work now. `dns_xdp` has the interfaces that are served
-    through AF_XDP.
+    through AF_XDP. `dns_proxy` has the addresses for the PROXY protocol, and `dns_proxy_from` the networks that may
+    send to them.
     """
 
     ready: bool
@@ -268,6 +269,8 @@ class NodeStatus:
     held_reason: Reason | None = None
     problems: tuple[ProblemStatus, ...] = ()
     dns_xdp: tuple[XdpStatus, ...] = ()
+    dns_proxy: tuple[str, ...] = ()
+    dns_proxy_from: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)

@@ -62,6 +62,8 @@ def run(
     async def run_server() -> None:
         node = _create_node(settings, engine, takes_over=inherited is not None, answering=answering)
         node.dns = dns
+        node.dns_proxy = tuple((sockets.host, sockets.port) for sockets in engine.sockets(proxied=True))
+        node.trusted_proxies = tuple(map(str, settings.dns_proxy.networks))
         node.known_addresses = known_addresses(settings.transfer_source, dns)
         url = local_url(http.getsockname())
         node.link_alerts_to(_console_url(settings))
@@ -149,6 +151,9 @@ def _log_addresses(node: Node, http: socket.socket, metrics: socket.socket | Non
                 f"another program, such as systemd-resolved, has port {port} on one address: DNS listens on the other "
                 "addresses of this machine; restart the node when they change"
             )
+    if node.dns_proxy:
+        addresses = ", ".join(join_host_port(host, port) for host, port in node.dns_proxy)
+        log.info(f"PROXY protocol on {addresses}, from {', '.join(node.trusted_proxies)}")
     if metrics:
         log.info(f"metrics and health on {_address_of(metrics)}")
     log.info(f"DNS on {dns}; HTTP on {_address_of(http)}; state in {settings.state}")

@@ -18,6 +18,7 @@ from trunkline.errors import AddressInUse
 from trunkline.runtime.addresses import machine_addresses
 from trunkline.serve.options import AUTO, read_dns
 from trunkline.serve.privileges import Identity
+from trunkline.serve.proxy_options import ProxyOptions
 
 BACKLOG = 64
 """Maximum number of HTTP connections accepted in one pass of the event loop. Excess connections are closed after it."""
@@ -61,9 +62,23 @@ def _bind_free(engine: Engine, port: int, threads: int) -> list[tuple[str, int]]
         return bound
 
 
-def take_over_dns(engine: Engine, inherited: Sequence[Sockets]) -> tuple[tuple[str, int], ...]:
+def open_proxy_addresses(engine: Engine, proxy: ProxyOptions, threads: int, inherited: Sequence[Sockets]) -> None:
+    """Has the engine listen for proxies, on the inherited sockets if there are any. Raises AddressInUse."""
+    engine.trust_proxies(proxy.networks)
+    if inherited:
+        take_over_dns(engine, inherited, proxied=True)
+        return
+    try:
+        engine.bind(proxy.addresses, threads=threads, proxied=True)
+    except OSError as error:
+        raise AddressInUse(f"{error.strerror}; choose another with --dns-proxy") from None
+
+
+def take_over_dns(
+    engine: Engine, inherited: Sequence[Sockets], *, proxied: bool = False
+) -> tuple[tuple[str, int], ...]:
     """Has the engine use inherited sockets, and closes the inherited descriptors; returns the addresses."""
-    engine.adopt(inherited)
+    engine.adopt(inherited, proxied=proxied)
     for sockets in inherited:
         for descriptor in (*sockets.udp, sockets.tcp):
             os.close(descriptor)
@@ -122,7 +137,7 @@ class InheritedSockets:
     """The file descriptors that a new process inherits. Older versions do not pass on the fields that have defaults.
 
     `dns` is in the order of the command line. `channel` leads to the old process, and `url_lock` is the lock of the
-    node's URL file.
+    node's URL file. `dns_proxy` is apart from `dns`, so that an older version never answers there without a header.
     """
 
     dns: tuple[Sockets, ...]
@@ -132,6 +147,7 @@ class InheritedSockets:
     https: int | None = None
     metrics: int | None = None
     xdp: tuple[XdpSockets, ...] = ()
+    dns_proxy: tuple[Sockets, ...] = ()
 
     @classmethod
     def of(cls, environment: MutableMapping[str, str]) -> Self | None:
@@ -142,19 +158,26 @@ class InheritedSockets:
         fields = json.loads(text)
         dns = tuple(Sockets(*values) for values in fields["dns"])
         xdp = tuple(XdpSockets(*values) for values in fields.get("xdp", ()))
+        dns_proxy = tuple(Sockets(*values) for values in fields.get("dns_proxy", ()))
         optional = {name: fields.get(name) for name in OPTIONAL_FIELDS}
-        return cls(dns, fields["http"], fields["line"], xdp=xdp, **optional)
+        return cls(dns, fields["http"], fields["line"], xdp=xdp, dns_proxy=dns_proxy, **optional)
 
     def as_environment(self) -> dict[str, str]:
         """The variable for the environment of the new process. All versions use the same names in it."""
-        fields = {"dns": self.dns, "http": self.http, "line": self.channel, "xdp": self.xdp}
+        fields = {
+            "dns": self.dns,
+            "http": self.http,
+            "line": self.channel,
+            "xdp": self.xdp,
+            "dns_proxy": self.dns_proxy,
+        }
         optional = {name: getattr(self, name) for name in OPTIONAL_FIELDS}
         return {VARIABLE: json.dumps(fields | optional)}
 
     @property
     def descriptors(self) -> tuple[int, ...]:
         """All file descriptors."""
-        dns = [descriptor for sockets in self.dns for descriptor in (*sockets.udp, sockets.tcp)]
+        dns = [descriptor for sockets in self.dns + self.dns_proxy for descriptor in (*sockets.udp, sockets.tcp)]
         xdp = [descriptor for sockets in self.xdp for descriptor in sockets.descriptors]
         optional = [descriptor for descriptor in (self.url_lock, self.https, self.metrics) if descriptor is not None]
         return *dns, *xdp, self.http, self.channel, *optional

@@ -24,6 +24,7 @@ from trunkline.serve.listening import (
     bind_dns,
     bind_http,
     bind_unix_socket,
+    open_proxy_addresses,
     remove_unused_socket,
     take_over_dns,
 )
@@ -52,6 +53,7 @@ def serve_forever(settings: Settings) -> None:
             _open_optional(settings.https, inherited.https if inherited else None, "--https") as https,
             _open_optional(settings.metrics, inherited.metrics if inherited else None, "--metrics") as metrics,
         ):
+            open_proxy_addresses(engine, settings.dns_proxy, settings.threads, inherited.dns_proxy if inherited else ())
             xdp = XdpInterfaces(engine, settings.dns_xdp, dns)
             xdp.open(inherited.xdp if inherited else ())
             _change_user(settings)

@@ -10,6 +10,7 @@ import typer
 
 from trunkline.cli.session import Insecure
 from trunkline.serve import options
+from trunkline.serve.proxy_options import read_proxy_options
 
 DEFAULT_DNS = "127.0.0.1:5300"
 
@@ -19,6 +20,7 @@ class Settings:
 
     `dns`, `http`, `https`, `console` and `metrics` are (address, port) to listen on. Port 0 means any free port, and
     None means no server. `http` can also be the path of a Unix socket.
+    `dns_proxy` has the addresses of --dns-proxy and the networks of --dns-proxy-from.
     `tls` is the certificate for `https`. `console_tls` is the console's certificate; without one it uses plain HTTP.
     `identity` is the user to run as once the ports are open.
     `references` are (address, port or None), see trunkline.probes.prober.Reference.
@@ -46,6 +48,23 @@ class Settings:
                 help="Answer UDP queries that arrive at this network interface through AF_XDP, past the kernel's "
                 "network stack and firewall; repeatable. INTERFACE:copy turns off zero copy, INTERFACE:generic also "
                 "the driver's native mode.",
+            ),
+        ] = None,
+        dns_proxy: Annotated[
+            list[str] | None,
+            typer.Option(
+                envvar="TRUNKLINE_DNS_PROXY",
+                help="ADDRESS:PORT for DNS from a proxy such as dnsdist, UDP and TCP; repeatable. Each datagram and "
+                "each connection must begin with a PROXY header of version 2, which names the client.",
+            ),
+        ] = None,
+        dns_proxy_from: Annotated[
+            list[str] | None,
+            typer.Option(
+                envvar="TRUNKLINE_DNS_PROXY_FROM",
+                metavar="NETWORK",
+                help="The address or network of proxies that may send to --dns-proxy; repeatable. They can claim any "
+                "client address.",
             ),
         ] = None,
         http: Annotated[
@@ -138,6 +157,7 @@ class Settings:
         self.log_format = log_format.value
         self.insecure = insecure
         self.dns = options.read_dns(dns or [DEFAULT_DNS])
+        self.dns_proxy = read_proxy_options(dns_proxy or [], dns_proxy_from or [], self.dns)
         self.http = options.read_http(http)
         self.https = options.read_listen(https) if https else None
         self.console = options.read_listen(console) if console else None

@@ -132,6 +132,7 @@ async def start_new_process(
             https=https.fileno() if https else None,
             metrics=metrics.fileno() if metrics else None,
             xdp=tuple(engine.xdp_sockets()),
+            dns_proxy=tuple(engine.sockets(proxied=True)),
         )
         process = _start(sockets)
     new = NewProcess(process, await ProcessChannel.over(ours))

@@ -150,6 +150,8 @@ WORDS = {
     "The agent reports results": "探测程序正常上报",
     "This node": "本节点",
     "DNS addresses": "DNS 服务地址",
+    "PROXY protocol addresses": "PROXY 协议地址",
+    "Trusted proxies": "受信任的代理",
     "API URL": "API 地址",
     "Line table": "线路表",
     "Console version": "控制台版本",

@@ -230,6 +230,9 @@ def _draw_about(ctx: PageContext) -> None:
             t("Line table"): status.line_table if status else "",
             t("Console version"): __version__,
         }
+        if status and status.dns_proxy:
+            texts[t("PROXY protocol addresses")] = ", ".join(status.dns_proxy)
+            texts[t("Trusted proxies")] = ", ".join(status.dns_proxy_from)
         fact_list.show(facts(texts))
 
     ctx.on_update(show)

@@ -9,7 +9,7 @@ from collections.abc import Callable, Container
 from contextlib import suppress
 
 from trunkline.control.dns_requests.dispatch import Dispatch
-from trunkline.engine import Request
+from trunkline.engine import ConnectionRequest, Request
 from trunkline.node.node import Node
 from trunkline.runtime.supervise import note_internal_error
 
@@ -66,7 +66,7 @@ class DnsRequests:
                         group.create_task(self._respond(request))
                 for accepted in connections:
                     connection = socket.socket(fileno=accepted.descriptor)
-                    group.create_task(self._connections.answer(connection, accepted.client, accepted.received))
+                    group.create_task(self._connections.answer(connection, accepted))
                 others = len(datagrams) - len(signed) + len(connections)
                 await asyncio.sleep(SIGNED_INTERVAL * len(signed) + MESSAGE_INTERVAL * others)
 
@@ -99,8 +99,9 @@ class Connections:
         self._idle: dict[asyncio.Task[None] | None, None] = {}
         """The connections that wait for a message, ordered by how long they have waited, the longest first."""
 
-    async def answer(self, connection: socket.socket, client: str, received: bytes) -> None:
-        """Serves the connection until it is closed. `received` is what the engine has already read from it."""
+    async def answer(self, connection: socket.socket, request: ConnectionRequest) -> None:
+        """Serves the connection until it is closed, beginning with what the engine has already read from it."""
+        client = request.client
         if not self._make_room(client):
             connection.close()
             return
@@ -108,13 +109,13 @@ class Connections:
         loop = asyncio.get_running_loop()
         self._clients[task] = client
         reader = asyncio.StreamReader()
-        reader.feed_data(received)
+        reader.feed_data(request.received)
         protocol = asyncio.StreamReaderProtocol(reader)
         try:
             transport, _ = await loop.connect_accepted_socket(lambda: protocol, connection)
             writer = asyncio.StreamWriter(transport, protocol, reader, loop)
             try:
-                while await self._answer_next(reader, writer, client):
+                while await self._answer_next(reader, writer, request):
                     pass
             finally:
                 writer.close()
@@ -126,7 +127,9 @@ class Connections:
             self._clients.pop(task, None)
             self._idle.pop(task, None)
 
-    async def _answer_next(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter, client: str) -> bool:
+    async def _answer_next(
+        self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter, request: ConnectionRequest
+    ) -> bool:
         """Returns False if the connection is to be closed, because a message must not be answered."""
         task = asyncio.current_task()
         self._idle[task] = None
@@ -135,7 +138,7 @@ class Connections:
             message = await reader.readexactly(length)
         self._idle.pop(task, None)
         is_answered = False
-        async for response in self._dispatch.responses(message, client, "tcp"):
+        async for response in self._dispatch.responses(message, request.client, request.transport):
             writer.write(len(response).to_bytes(2) + response)
             async with asyncio.timeout(SEND_TIMEOUT):
                 await writer.drain()

@@ -1,0 +1,110 @@
+//! Answers a batch of datagrams from proxies: removes the headers, and answers each message as its client's.
+
+use std::net::IpAddr;
+
+use crate::client::{Client, Transport};
+use crate::counters::Overload;
+use crate::datagram::Datagram;
+use crate::serve::batch::{answer_batch, Datagrams, Sender};
+use crate::serve::proxy::header::Header;
+use crate::serve::proxy::{DropCause, Proxies};
+use crate::serve::syscalls::ReturnPath;
+use crate::serve::ServeContext;
+use crate::worker::Worker;
+
+/// Answers the datagrams that have a valid header and come from a trusted network, and counts the others.
+///
+/// Never inlined, to keep the loop for ordinary addresses small.
+#[inline(never)]
+pub fn answer_proxied_batch(
+    batch: &mut impl Datagrams,
+    overload: Option<Overload>,
+    context: &ServeContext,
+    worker: &mut Worker,
+    response: &mut Vec<u8>,
+) {
+    let mut clients = Vec::with_capacity(batch.received());
+    for (datagram, sender) in batch.iter_from(0) {
+        let client = remove_header(datagram, sender.address(), &context.proxies);
+        if let Err(cause) = client {
+            context.proxies.count_drop(cause, sender.address());
+        }
+        clients.push(client.ok());
+    }
+    // Proxies also forward queries over UDP that they got over HTTPS. Rate limits do not apply to those.
+    for transport in [Transport::Udp, Transport::Tcp] {
+        let mut selection = Selection::of(batch, &clients, transport);
+        if selection.count > 0 {
+            answer_batch(&mut selection, overload, context, worker, response);
+        }
+    }
+}
+
+/// Leaves only the DNS message in the datagram, and returns its client.
+fn remove_header(datagram: &mut Datagram, sender: IpAddr, proxies: &Proxies) -> Result<Client, DropCause> {
+    if !proxies.trusts(sender) {
+        return Err(DropCause::Untrusted);
+    }
+    let header = Header::read(datagram.message())?;
+    let length = datagram.message().len();
+    datagram.buffer.copy_within(header.length..length, 0);
+    datagram.set_received((length - header.length) as u32);
+    Ok(header.client_or(sender))
+}
+
+/// The datagrams of a batch whose clients reached the proxy over one transport.
+struct Selection<'a, B> {
+    batch: &'a mut B,
+    /// The client of each datagram in the batch; nothing if the datagram is dropped.
+    clients: &'a [Option<Client>],
+    transport: Transport,
+    count: usize,
+}
+
+impl<'a, B> Selection<'a, B> {
+    fn of(batch: &'a mut B, clients: &'a [Option<Client>], transport: Transport) -> Self {
+        let accepted = clients.iter().flatten();
+        Self {
+            batch,
+            clients,
+            transport,
+            count: accepted.filter(|client| client.transport == transport).count(),
+        }
+    }
+}
+
+impl<B: Datagrams> Datagrams for Selection<'_, B> {
+    fn received(&self) -> usize {
+        self.count
+    }
+
+    fn iter_from(&mut self, first: usize) -> impl Iterator<Item = (&mut Datagram, impl Sender)> {
+        let transport = self.transport;
+        let all = self.batch.iter_from(0).zip(self.clients);
+        let selected = all.filter_map(move |((datagram, proxy), client)| {
+            let client = client.filter(|client| client.transport == transport)?.address;
+            Some((datagram, BehindProxy { client, proxy }))
+        });
+        selected.skip(first)
+    }
+
+    fn may_be_forged(&self) -> bool {
+        self.transport == Transport::Udp
+    }
+}
+
+/// A client whose responses go to its proxy.
+struct BehindProxy<S> {
+    client: IpAddr,
+    proxy: S,
+}
+
+impl<S: Sender> Sender for BehindProxy<S> {
+    fn address(&self) -> IpAddr {
+        self.client
+    }
+
+    fn return_path(&self) -> Option<ReturnPath> {
+        self.proxy.return_path()
+    }
+}

@@ -1,0 +1,65 @@
+"""Reports messages that are dropped at the addresses for proxies. Their senders get no response that could say why."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+
+from trunkline.engine import ProxyDrops
+from trunkline.node.loops.loop import Loop, Now, Outcome
+from trunkline.node.problems import DNS_PROXY, Finding
+from trunkline.reasons.reason import Reason
+from trunkline.runtime.logs import log
+
+CLEAR_DELAY = 60.0
+"""Seconds without a drop until its cause is forgotten. Proxies repeat their health checks more often."""
+
+
+@dataclass(frozen=True, slots=True)
+class _RecentDrop:
+    reason: Reason
+    at: float
+    is_repeated: bool
+
+
+class ProxyDropWatch(Loop):
+    """Logs the first drop of each cause. It is a problem only if a later step finds more, so that a stray packet causes
+    no alert."""
+
+    name = "proxy_drops"
+    interval = 2.0
+
+    def __init__(self, read_drops: Callable[[], Sequence[ProxyDrops]]) -> None:
+        super().__init__()
+        self._read_drops = read_drops
+        self._counts: dict[str, int] = {}
+        self._recent: dict[str, _RecentDrop] = {}
+
+    async def step(self, now: Now) -> Outcome:
+        """Compares the numbers of drops with the numbers at the last step."""
+        self._recent = {cause: drop for cause, drop in self._recent.items() if now.monotonic - drop.at < CLEAR_DELAY}
+        for drops in self._read_drops():
+            if drops.times > self._counts.get(drops.cause, 0):
+                self._counts[drops.cause] = drops.times
+                self._note(drops, now)
+        reasons = {cause: drop.reason for cause, drop in self._recent.items() if drop.is_repeated}
+        if not reasons:
+            return Outcome()
+        reason = Reason(DNS_PROXY, causes=tuple(reasons.values()))
+        return Outcome(findings=[Finding(DNS_PROXY, reason, tuple(reasons))])
+
+    def _note(self, drops: ProxyDrops, now: Now) -> None:
+        reason = _reason_for(drops)
+        is_repeated = drops.cause in self._recent
+        self._recent[drops.cause] = _RecentDrop(reason, now.monotonic, is_repeated)
+        if not is_repeated:
+            log.warning(str(Reason(DNS_PROXY, causes=(reason,))))
+
+
+def _reason_for(drops: ProxyDrops) -> Reason:
+    match drops.cause:
+        case "untrusted":
+            return Reason("proxy_untrusted", sender=drops.sender)
+        case "no_header":
+            return Reason("proxy_no_header", sender=drops.sender)
+    return Reason("proxy_bad_header", sender=drops.sender)
