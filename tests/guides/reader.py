@@ -23,6 +23,7 @@ SERVERS = {
     r"trunkline console ": "console on ",
     r"trunkline agent ": "",
     r"trunkline drill ": "in all caches at",
+    r"dnsdist ": "Marking downstream .* as 'up'",
     r"etcd ": "serving insecure client requests",
     r"python -m http.server ": "Serving HTTP",
 }

@@ -14,7 +14,7 @@ import trustme
 
 from tests.guides.line_files import write_line_files
 from tests.guides.reader import STATE, Reader
-from tests.support.processes import example
+from tests.support.processes import CLIENTS, example
 
 Story = Callable[[Reader], None]
 STORIES: dict[str, Story] = {}
@@ -295,6 +295,21 @@ def tls(reader: Reader) -> None:
     reader.stop_servers()
     start_node(reader, options="--https 192.0.2.1:8443 --tls-cert cert.pem --tls-key key.pem")
     reader.run(f"export TRUNKLINE_TOKEN=$(cat {STATE}/token)")
+
+
+@story
+def dnsdist(reader: Reader) -> None:
+    """Queries to the page's address come from an address of China Telecom."""
+    if not shutil.which("dnsdist"):
+        pytest.skip("needs dnsdist: `make tools` installs it")
+    write_certificate(reader)
+    reader.write("dnsdist.conf", reader.page.files("lua")[0])
+    reader.run(f"ip address add {CLIENTS['telecom']}/32 dev lo")
+    reader.run(f"ip route add local 192.0.2.153 dev lo src {CLIENTS['telecom']}")
+    reader.run("python -m http.server 8080")
+    reader.paste("trunkline serve")
+    reader.write("gtm.yaml", EXAMPLE)
+    reader.run("trunkline apply gtm.yaml")
 
 
 @story
