@@ -13,7 +13,7 @@ import pytest
 
 import trunkline.console
 from trunkline.console import locale_zh
-from trunkline.console.i18n import CHINESE, Translator, preferred
+from trunkline.console.i18n import CHINESE, Translator, preferred_language
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.reading.read import read_document
 from trunkline.errors import DocumentError
@@ -81,7 +81,7 @@ def test_texts_without_a_translation_stay_english() -> None:
     [("zh-CN,zh;q=0.9,en;q=0.8", "zh"), ("en-GB,en;q=0.9", "en"), ("de,fr;q=0.5", "en"), ("", "en"), ("fr, zh", "zh")],
 )
 def test_the_first_supported_language_of_the_browser_is_used(accepted: str, language: str) -> None:
-    assert preferred(accepted) == language
+    assert preferred_language(accepted) == language
 
 
 def test_refusals_are_translated_with_their_remedy() -> None:

@@ -18,11 +18,11 @@ from starlette.types import ASGIApp
 
 from trunkline.client import Client
 from trunkline.console import search_dialog as search
-from trunkline.console.browser_login import LOGIN, MAX_AGE, REFUSED, end_of_login, register_tab
+from trunkline.console.browser_login import LOGIN, MAX_AGE, REFUSED, reason_for_ended_login, register_tab
 from trunkline.console.console_state import ConsoleState
 from trunkline.console.content_policy import SecurityMiddleware, allow_framework_scripts
 from trunkline.console.feed import READ_TIMEOUT, Feed
-from trunkline.console.frame import ASSETS, SHEET, add_prerendered_page, draw_frame
+from trunkline.console.frame import ASSETS, STYLE_SHEET, add_prerendered_page, draw_frame
 from trunkline.console.login import login_routes, show_not_found, token_of
 from trunkline.console.pacing import Pacing
 from trunkline.console.page import Page, PageContext, browser_storage, client_host, translator_for
@@ -38,8 +38,10 @@ from trunkline.results.security import Holder, Permissions
 
 
 def create_console(url: str, cookie_secret: str, pacing: Pacing) -> ASGIApp:
-    """`url` is the node's API. There can be only one console in a process, because the framework registers pages
-    globally."""
+    """Creates the console's application. `url` is the URL of the node's API.
+
+    A process can have only one console, because the framework (NiceGUI) registers pages globally.
+    """
     allow_framework_scripts()
     app = FastAPI(openapi_url=None, docs_url=None, redoc_url=None)
     feeds = Feeds(url, pacing)
@@ -48,13 +50,15 @@ def create_console(url: str, cookie_secret: str, pacing: Pacing) -> ASGIApp:
     ui.button.default_props("no-caps unelevated")
     for field in (ui.input, ui.textarea, ui.number, ui.select):
         field.default_props("outlined dense hide-bottom-space")
-    pages_app.config.quasar_config["loadingBar"]["skipHijack"] = True  # it has no accessible name
+    # Keep the framework's loading bar hidden during requests, because the bar has no name for screen readers.
+    pages_app.config.quasar_config["loadingBar"]["skipHijack"] = True
     pages_app.get("/style.css")(_style)
     for name in ("inter.woff2", "icon.svg"):
         pages_app.add_static_file(local_file=ASSETS / name, url_path=f"/assets/{name}", max_cache_age=DAY)
     pages_app.include_router(login_routes(url))
     pages_app.get("/health")(_redirect_health)
-    pages_app.get("/history")(lambda: RedirectResponse("/events?log=writes"))  # pages of earlier versions
+    # Earlier versions had these two pages, and bookmarks may still point to them.
+    pages_app.get("/history")(lambda: RedirectResponse("/events?log=writes"))
     pages_app.get("/alerts")(lambda: RedirectResponse("/events?log=alerts"))
     pages_app.exception_handler(404)(show_not_found)
     logging.getLogger("nicegui").addFilter(is_internal)
@@ -76,12 +80,12 @@ def create_console(url: str, cookie_secret: str, pacing: Pacing) -> ASGIApp:
 
 
 def is_internal(record: logging.LogRecord) -> bool:
-    """Whether a log record is about an error of the console. The node's errors are shown to the user, not logged."""
+    """Whether a log record is kept. Errors that the node returned are dropped, because pages show them to the user."""
     return not isinstance(record.msg, TrunklineError)
 
 
 async def _style() -> Response:
-    return Response(SHEET, media_type="text/css", headers={"cache-control": f"public, max-age={DAY}, immutable"})
+    return Response(STYLE_SHEET, media_type="text/css", headers={"cache-control": f"public, max-age={DAY}, immutable"})
 
 
 async def _redirect_health(address: str = "") -> Response:
@@ -90,7 +94,7 @@ async def _redirect_health(address: str = "") -> Response:
 
 
 class Feeds:
-    """One feed for each token. It exists as long as a page refers to it, even while the browser is disconnected."""
+    """Keeps one feed for each token. A feed lives while any page refers to it, even if its browser is disconnected."""
 
     def __init__(self, url: str, pacing: Pacing) -> None:
         self._url = url
@@ -101,12 +105,16 @@ class Feeds:
         """The feed of a token; it is created on first use."""
         feed = self._feeds.get(token)
         if feed is None:
-            feed = self._feeds[token] = Feed(Client(self._url, token, keeps_json=False), self._pacing)
+            client = Client(self._url, token, keeps_json=False)
+            feed = Feed(client, self._pacing)
+            self._feeds[token] = feed
             finalize(feed, feed.client.close)
         return feed
 
 
 def _add_page(page: Page, pages: tuple[Page, ...], feeds: Feeds) -> None:
+    """Adds the route of `page`, which checks the login and draws the frame. `pages` are all pages, for the menu."""
+
     @ui.page(page.path, title="trunkline", response_timeout=30)
     async def show(request: Request) -> None:
         token = token_of(request)
@@ -121,14 +129,15 @@ def _add_page(page: Page, pages: tuple[Page, ...], feeds: Feeds) -> None:
             await feed.current_state()
         except Unauthorized as error:
             browser_storage().pop(LOGIN, None)
-            browser_storage()[REFUSED] = end_of_login(reason_of(error)).as_json()
+            browser_storage()[REFUSED] = reason_for_ended_login(reason_of(error)).as_json()
             _redirect_to_login(request)
             return
         except TrunklineError as error:
-            user = Holder("?", Role.VIEWER, permissions=Permissions())
+            # The token could not be checked. The frame is drawn for a user without permissions, and shows the error.
+            user = Holder(name="?", role=Role.VIEWER, permissions=Permissions())
             login_error = error
         t = replace(translator_for(request), lines=feed.lines)
-        ctx = PageContext(t, feed, user, dict(request.path_params), dict(request.query_params))
+        ctx = PageContext(t, feed, user, path=dict(request.path_params), query=dict(request.query_params))
         ui.on_exception(ctx.show_error)
         register_tab()
         with draw_frame(ctx, page, pages):
@@ -162,7 +171,7 @@ def _add_search(pages: tuple[Page, ...], feeds: Feeds) -> None:
 
 
 async def _read_user(feed: Feed) -> Holder:
-    """The token's name and role. Raises Unreachable if the node hangs, before the browser gives up."""
+    """Reads the token's name and role. If the node hangs, raises Unreachable before the browser's request times out."""
     try:
         return await asyncio.wait_for(asyncio.to_thread(feed.client.me), READ_TIMEOUT)
     except TimeoutError:
@@ -176,7 +185,9 @@ def _reload_when_ready(ctx: PageContext, error: TrunklineError) -> None:
     failed_at = time.time()
 
     def reload(state: ConsoleState) -> None:
-        if state.read_at > failed_at and state.status and state.status.ready and not state.error:
+        is_newer = state.read_at > failed_at
+        is_ready = state.status is not None and state.status.ready
+        if is_newer and is_ready and not state.error:
             ui.navigate.reload()
 
     ctx.on_update(reload)

@@ -16,20 +16,21 @@ from typing import Any
 from cryptography.fernet import Fernet, InvalidToken
 from nicegui import Client, app, context
 
-from trunkline.console.unsaved_input import FORGET
+from trunkline.console.unsaved_input import FORGET_INPUT_SCRIPT
 from trunkline.reasons.reason import Reason
 
 MAX_AGE = 30 * 86_400
 """Seconds after which a login and its cookie expire."""
 
 KEY = "key"
-"""In the cookie: the key that encrypts the token."""
+"""The name of the entry in the cookie that holds the key with which the token is encrypted."""
 
 LOGIN = "login"
-"""In the storage: the encrypted token."""
+"""The name of the entry in the server-side storage that holds the encrypted token."""
 
 REFUSED = "refused"
-"""In the storage: why the last login was refused or has ended, until the login page has shown it."""
+"""The name of the entry in the server-side storage that says why the last login was refused or has ended. The login
+page shows the reason once, and removes the entry."""
 
 LEGACY_KEYS = ("token", "key")
 """Storage keys of earlier versions, which stored the token unencrypted."""
@@ -54,8 +55,8 @@ def stored_token(cookie: Session, storage: Session) -> str:
     return ""
 
 
-def end_of_login(error: Reason) -> Reason:
-    """What the login page says when the node no longer accepts a token that it had accepted."""
+def reason_for_ended_login(error: Reason) -> Reason:
+    """The reason that the login page shows when a login ends. An unknown token was once valid, so it was revoked."""
     return Reason("token_revoked") if error.code == "token_unknown" else error
 
 
@@ -73,14 +74,14 @@ def remove_former_logins(folder: Path) -> None:
 
 def register_tab() -> None:
     """Registers the current page as an open page of its browser, until the page is closed."""
-    browser = app.storage.browser["id"]
+    browser_id = app.storage.browser["id"]
     client = context.client
-    _open_pages[browser].add(client)
+    _open_pages[browser_id].add(client)
 
     def forget() -> None:
-        _open_pages[browser].discard(client)
-        if not _open_pages[browser]:
-            del _open_pages[browser]
+        _open_pages[browser_id].discard(client)
+        if not _open_pages[browser_id]:
+            del _open_pages[browser_id]
 
     client.on_delete(forget)
 
@@ -88,5 +89,5 @@ def register_tab() -> None:
 def log_out_all_tabs() -> None:
     """Sends all pages of this browser to the login page."""
     for client in tuple(_open_pages[app.storage.browser["id"]]):
-        client.run_javascript(FORGET)
+        client.run_javascript(FORGET_INPUT_SCRIPT)
         client.open("/login")

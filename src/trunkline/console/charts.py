@@ -1,4 +1,4 @@
-"""Charts over time, as SVG with the same facts as text below it.
+"""Charts over time. Each is an SVG drawing, with a text below it that states the same facts.
 
 The server renders them as markup, so that a page with a chart needs no JavaScript library.
 """
@@ -17,13 +17,13 @@ from trunkline.console.parts.widgets import named
 from trunkline.results.series import Day
 
 NAMED_COLORS = ("telecom", "unicom", "mobile", "edu", "default")
-"""Lines with a colour of their own in the style sheet."""
+"""The codes of the client lines that have a colour of their own in the style sheet."""
 
 MIN_STEPS = 12
 """The minimum number of steps on the axis. Until a node has data for the whole range, its chart is shorter."""
 
 MAX_LISTED_MARKS = 5
-"""Events that are listed below a chart. The chart itself has a line for every event."""
+"""How many events are listed below a chart. The chart itself marks every event with a vertical line."""
 
 HEIGHT = 100.0
 """The height of a drawing in SVG units. The style sheet sets the height on the page."""
@@ -48,7 +48,7 @@ Formatter = Callable[[float], str]
 
 @dataclass(frozen=True, slots=True)
 class Curve:
-    """One value for each step."""
+    """A curve of a chart. `values` has one value for each step of the time axis, or None for a step without data."""
 
     title: str
     values: Values
@@ -65,19 +65,23 @@ class Mark:
 
 @dataclass(frozen=True, slots=True)
 class Axis:
-    """The time axis: when the first step begins (Unix time), the seconds of a step, and how many there are."""
+    """The time axis of a chart. It is divided into steps of equal length."""
 
     start: float
+    """The Unix time at which the first step begins."""
     step: int
+    """The length of a step in seconds."""
     steps: int
+    """The number of steps."""
 
     @classmethod
     def of(cls, day: Day, curves: Sequence[Curve]) -> Axis:
-        """The axis for the curves of `day`. It begins with the first step that has a value."""
-        count = len(curves[0].values) if curves else MIN_STEPS
-        empty_steps = min((_leading_gap(curve.values) for curve in curves), default=count)
-        steps = max(MIN_STEPS, count - empty_steps)
-        return cls(day.start + (count - steps) * day.step, day.step, steps)
+        """The axis for the curves of `day`. Leading steps without a value are left out, but MIN_STEPS always remain."""
+        all_steps = len(curves[0].values) if curves else MIN_STEPS
+        empty_steps = min((_leading_gap(curve.values) for curve in curves), default=all_steps)
+        shown_steps = max(MIN_STEPS, all_steps - empty_steps)
+        start = day.start + (all_steps - shown_steps) * day.step
+        return cls(start, step=day.step, steps=shown_steps)
 
     @property
     def end(self) -> float:
@@ -86,13 +90,13 @@ class Axis:
 
     @property
     def time_format(self) -> str:
-        """The format of its times: with seconds for short steps, and with the date for long ones."""
+        """The format of times on this axis: with seconds if the steps are short, and with the date if they are long."""
         if self.step < MINUTE:
             return "%H:%M:%S"
         return "%H:%M" if self.step < HOUR else "%m-%d %H:%M"
 
     def position(self, at: float) -> float:
-        """A time as the number of steps since the start, at most the end of the axis.
+        """Converts a Unix time to the number of steps since the start. Later times are limited to the end of the axis.
 
         The node begins a step up to a minute late, so a recent time can be beyond the last step.
         """
@@ -118,7 +122,7 @@ def time_chart(t: Translator, day: Day, curves: Sequence[Curve], marks: Sequence
     shapes = [*_stacked_areas(axis, curves, top), *(_mark_line(axis, mark) for mark in marks)]
     notes = [_latest_and_maximum(t, axis, curve, with_unit) for curve in curves]
     plot = _plot(t, axis, curves, shapes, top, with_unit)
-    return join_markup(plot, _times(t, axis), _legend(curves, notes), _events(t, axis, marks))
+    return join_markup(plot, _time_labels(t, axis), _legend(curves, notes), _events(t, axis, marks))
 
 
 def line_chart(
@@ -127,21 +131,22 @@ def line_chart(
     """The curves as lines, with a gap for each missing value. The legend has a note for each curve."""
     values = [value for curve in curves for value in curve.values if value is not None]
     top = round_up(max(values, default=0.0))
-    plot = _plot(t, axis, curves, [_line(curve, top) for curve in curves], top, with_unit)
-    return join_markup(plot, _times(t, axis), _legend(curves, notes))
+    plot = _plot(t, axis, curves, [_curve_path(curve, top) for curve in curves], top, with_unit)
+    return join_markup(plot, _time_labels(t, axis), _legend(curves, notes))
 
 
 def line_color(line: str) -> str:
-    """The colour of a line, which is the same in every chart."""
+    """The colour of a client line. It depends only on the line's code, so it is the same in every chart."""
     if line in NAMED_COLORS:
         return f"var(--line-{line})"
-    rest, hue = divmod(zlib.crc32(line.encode()), 360)
-    lightness = (38, 52, 66)[rest % 3]
-    return f"hsl({hue} 55% {lightness}%)"
+    checksum = zlib.crc32(line.encode())
+    quotient, hue = divmod(checksum, 360)
+    lightness_percent = (38, 52, 66)[quotient % 3]
+    return f"hsl({hue} 55% {lightness_percent}%)"
 
 
 def nth_color(index: int) -> str:
-    """A colour for a curve that is not about a line. Neighbours in a list get clearly different colours."""
+    """The colour for the curve at `index`, if curves are not client lines. Neighbours get clearly different colours."""
     hue = (210 + 137 * index) % 360  # begins with blue, and advances by the golden angle
     return f"hsl({hue} 60% 50%)"
 
@@ -163,7 +168,7 @@ def _leading_gap(values: Values) -> int:
 def _plot(
     t: Translator, axis: Axis, curves: Sequence[Curve], shapes: Sequence[Markup], top: float, with_unit: Formatter
 ) -> Markup:
-    """The shapes with a grid and a scale up to `top`, and the box for the values of the curves."""
+    """The drawing of a chart: its shapes, a grid, a scale from 0 to `top`, and the box that shows one step's values."""
     grid = html_tag("path", {"class": "chart-grid", "d": f"M0,{HEIGHT / 2:g}H{axis.steps}"})
     size = {"viewBox": f"0 0 {axis.steps} {HEIGHT:g}", "preserveAspectRatio": "none"}
     drawing = html_tag("svg", size, grid, *shapes)
@@ -181,18 +186,19 @@ def _stacked_areas(axis: Axis, curves: Sequence[Curve], top: float) -> Iterator[
 
 
 def _outline(lower_edge: Sequence[float], upper_edge: Sequence[float], top: float) -> str:
-    """The SVG path around an area. Each value lasts for one step."""
+    """The SVG path around an area: along its upper edge, and back along its lower edge. Each value is one step wide."""
     forward = [f"V{_y(value, top)}H{step + 1}" for step, value in enumerate(upper_edge)]
     backward = [f"V{_y(value, top)}H{step}" for step, value in enumerate(lower_edge)]
     backward.reverse()
     return "".join([f"M0,{_y(lower_edge[0], top)}", *forward, *backward, "Z"])
 
 
-def _line(curve: Curve, top: float) -> Markup:
+def _curve_path(curve: Curve, top: float) -> Markup:
     path = ""
     previous = None
     for step, value in enumerate(curve.values):
         if value is not None:
+            # After a gap, move to the value without drawing (M). Otherwise draw a vertical line to it (V).
             start = f"M{step}," if previous is None else "V"
             path += f"{start}{_y(value, top)}H{step + 1}"
         previous = value
@@ -204,11 +210,11 @@ def _mark_line(axis: Axis, mark: Mark) -> Markup:
 
 
 def _y(value: float, top: float) -> str:
-    """The vertical coordinate of a value. In SVG it grows downwards."""
+    """The vertical coordinate of a value. In SVG, coordinates grow downwards."""
     return f"{HEIGHT * (1 - value / top):.1f}"
 
 
-def _times(t: Translator, axis: Axis) -> Markup:
+def _time_labels(t: Translator, axis: Axis) -> Markup:
     """The times at both ends of the axis and at each quarter."""
     times = [axis.start + (axis.end - axis.start) * quarter / 4 for quarter in range(5)]
     labels = [span(format_time(t, at, axis.time_format)) for at in times]
@@ -216,8 +222,11 @@ def _times(t: Translator, axis: Axis) -> Markup:
 
 
 def _value_box(t: Translator, axis: Axis, curves: Sequence[Curve], with_unit: Formatter) -> Markup:
-    """The box in which SHOW_VALUES shows one step. It carries the values of all steps, the top curve first."""
-    periods = [_period(t, axis, step) for step in range(axis.steps)]
+    """The box in which SHOW_VALUES shows the values of one step, with the top curve first.
+
+    The values of all steps are in the `data-values` attributes, separated by "|".
+    """
+    periods = [_step_text(t, axis, step) for step in range(axis.steps)]
     rows = [html_tag("div", {"class": "quiet", "data-values": "|".join(periods)})]
     for curve in reversed(curves):
         values = "|".join("–" if value is None else with_unit(value) for value in curve.values)
@@ -225,7 +234,7 @@ def _value_box(t: Translator, axis: Axis, curves: Sequence[Curve], with_unit: Fo
     return html_tag("div", {"class": "chart-values"}, *rows)
 
 
-def _period(t: Translator, axis: Axis, step: int) -> str:
+def _step_text(t: Translator, axis: Axis, step: int) -> str:
     start = axis.start + step * axis.step
     if axis.step < MINUTE:
         return format_time(t, start, axis.time_format)
@@ -247,8 +256,8 @@ def _legend(curves: Sequence[Curve], notes: Sequence[str]) -> Markup:
 def _latest_and_maximum(t: Translator, axis: Axis, curve: Curve, with_unit: Formatter) -> str:
     maximum, peak_step = max((value or 0.0, step) for step, value in enumerate(curve.values))
     peak_time = format_time(t, axis.start + peak_step * axis.step, axis.time_format)
-    recent = [value for value in curve.values[-2:] if value is not None]  # the last step may have just begun
-    latest = with_unit(recent[-1]) if recent else "–"
+    recent_values = [value for value in curve.values[-2:] if value is not None]  # the last step may have no value yet
+    latest = with_unit(recent_values[-1]) if recent_values else "–"
     if axis.step < HOUR:
         return t("now {now}, maximum {largest} at {when}", now=latest, largest=with_unit(maximum), when=peak_time)
     return t("latest {now}, maximum {largest} at {when}", now=latest, largest=with_unit(maximum), when=peak_time)

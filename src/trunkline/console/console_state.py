@@ -49,26 +49,29 @@ STATUS_TYPES: Mapping[str, type[ObjectStatus]] = {
 
 @dataclass(frozen=True, eq=False)
 class ConsoleState:
-    """One consistent state of the node. `rows` come from the API's status lists.
+    """One consistent state of the node.
 
     States are compared by identity, so that results computed from a state can be cached for all pages.
 
-    The state from the live feed has `locations`, and the documents of kinds that are few in number. `NodeReader` adds
-    other documents, the documents that they refer to, and their status rows.
-
-    `error` says why there is no newer state, and is None while the node responds. `last_response` is the Unix time of
-    the last response before that error. `is_unauthorized` means that the token is no longer valid.
+    The state that the feed publishes has no `rows`, and only the documents of kinds that have few documents (see
+    `SMALL_KINDS`). `NodeReader` returns copies that also have the documents that a page asks for, the documents that
+    those refer to, and the status rows of both.
     """
 
     status: NodeStatus | None = None
     rows: Mapping[DocumentId, ObjectStatus] = field(default_factory=dict)
+    """The status of documents, as in the API's status lists."""
     locations: tuple[LocationStatus, ...] = ()
     documents: Mapping[DocumentId, Document] = field(default_factory=dict)
     revision: int = 0
     read_at: float = 0.0
+    """The Unix time at which the feed read this state."""
     error: Reason | None = None
+    """Why no newer state could be read; None while the node responds."""
     last_response: float = 0.0
+    """The Unix time of the node's last response before `error`."""
     is_unauthorized: bool = False
+    """Whether the node no longer accepts the token."""
 
     @property
     def has_domains(self) -> bool:
@@ -91,11 +94,15 @@ def row_key(row: ObjectStatus | ZoneStatus) -> str:
 
 
 def stored_document(model: type[D], body: Json) -> D:
-    """A document as the API returns it. Fields that only a newer node knows are ignored."""
+    """Parses a document that the API returned. Fields that only a newer node knows are ignored."""
     return cast(D, model.model_for(body).model_validate(body, extra="ignore"))
 
 
 def stored_documents(sections: Mapping[str, Iterable[Json]]) -> dict[DocumentId, Document]:
     """The documents of an API response, which groups them by section."""
-    documents = (stored_document(SECTIONS[section], body) for section, bodies in sections.items() for body in bodies)
-    return {DocumentId.of(document): document for document in documents}
+    documents: dict[DocumentId, Document] = {}
+    for section, bodies in sections.items():
+        for body in bodies:
+            document = stored_document(SECTIONS[section], body)
+            documents[DocumentId.of(document)] = document
+    return documents

@@ -29,13 +29,14 @@ POLICY = (
 
 
 def policy_for(scope: Scope) -> bytes:
-    """The policy header for the response to this request. Its new nonce is stored in the scope."""
-    nonce = scope[NONCE] = token_urlsafe(16)
+    """The Content-Security-Policy for the response to this request. Creates a nonce, and stores it in the scope."""
+    nonce = token_urlsafe(16)
+    scope[NONCE] = nonce
     return POLICY.format(nonce=nonce).encode()
 
 
-def allowed(script: str) -> str:
-    """Adds the nonce of the page that is being built to one of the console's own `<script>` elements."""
+def with_nonce(script: str) -> str:
+    """Lets the console's own `<script>` elements run, by adding the nonce of the page that is being built to them."""
     request = context.client.request
     assert request is not None
     return script.replace("<script", f'<script nonce="{request.scope[NONCE]}"')
@@ -44,12 +45,13 @@ def allowed(script: str) -> str:
 def allow_framework_scripts() -> None:
     """Adds the nonce to the inline scripts in the framework's template of a page."""
     env = templates.env
-    original = env.loader
-    assert original is not None
+    original_loader = env.loader
+    assert original_loader is not None
 
     def load(name: str) -> str:
-        source, _, _ = original.get_source(env, name)
-        return source.replace("<script", f'<script nonce="{{{{ request.scope.{NONCE} }}}}"')
+        source, _, _ = original_loader.get_source(env, name)
+        nonce_placeholder = "{{ request.scope." + NONCE + " }}"  # Jinja fills it in for each request
+        return source.replace("<script", f'<script nonce="{nonce_placeholder}"')
 
     env.loader = FunctionLoader(load)
 
@@ -86,23 +88,31 @@ class SecurityMiddleware:
             if message["type"] == "http.response.start":
                 headers = [(name, value) for name, value in message["headers"] if name.lower() not in HEADERS]
                 if _is_https(scope):
-                    headers = [
-                        (name, value + b"; secure" if name == b"set-cookie" else value) for name, value in headers
-                    ]
+                    headers = _with_secure_cookies(headers)
                 message = {**message, "headers": [*headers, *HEADERS.items(), (POLICY_HEADER, policy)]}
             await send(message)
 
         await self._app(scope, receive, send_with_headers)
 
 
+def _with_secure_cookies(headers: list[tuple[bytes, bytes]]) -> list[tuple[bytes, bytes]]:
+    """Marks each cookie in the headers as Secure, so that the browser sends it only over TLS."""
+    return [(name, value + b"; secure" if name == b"set-cookie" else value) for name, value in headers]
+
+
 def _is_https(scope: Scope) -> bool:
-    """Whether the browser uses TLS, perhaps to a proxy. A client that sends a false header only affects its own
-    cookie."""
+    """Whether the browser uses TLS, either to the console or to a proxy in front of it.
+
+    X-Forwarded-Proto can be trusted for this purpose: a client that forges it affects only its own cookie.
+    """
     return scope["scheme"] == "https" or dict(scope["headers"]).get(b"x-forwarded-proto") == b"https"
 
 
 def _same_origin(scope: Scope) -> bool:
-    """Browsers send the header Origin with WebSockets and with requests that change something (RFC 6454)."""
+    """Whether the request comes from a page of the console itself, or has no Origin header.
+
+    Browsers send that header with WebSockets and with requests that change something (RFC 6454).
+    """
     headers = dict(scope["headers"])
     origin = headers.get(b"origin", b"").decode("latin-1")
     host = headers.get(b"host", b"").decode("latin-1")

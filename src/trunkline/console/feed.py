@@ -1,7 +1,8 @@
 """Follows the node for all open pages of one token, with one long poll for all of them.
 
-The feed's state has what every page needs. After each new state, a page reads any other documents that it shows through
-`reader`. How often pages are updated depends on the node's response time and on how busy this machine is.
+The feed's state has what every page needs. After each new state, a page uses the feed's `reader` to read the other
+documents that it shows. How often pages are updated depends on the node's response time and on how busy this machine
+is.
 """
 
 from __future__ import annotations
@@ -46,17 +47,17 @@ TIMEOUT_CHECK_INTERVAL = 1.0
 """Seconds between two checks for an overdue response."""
 
 WRITE_TIMEOUT = 2.0
-"""The maximum seconds that a user waits after a write for the pages to show it."""
+"""After a write, the maximum seconds to wait until the feed has read the new revision."""
 
 RETRY_DELAY = 1.0
 """Seconds until the next poll after an error."""
 
 IDLE_TIMEOUT = 5.0
-"""Seconds without listeners after which the thread ends: long enough to go from one page to the next."""
+"""Seconds without listeners after which the polling thread ends. A user gets from one page to the next in less time."""
 
 SECOND_READ_DELAY = 10.0
-"""Seconds after a change until everything is read once more. The node does not report every change: it leaves out the
-text of a check's last result and the time of a location's last report."""
+"""Seconds after a change until the whole state is read a second time. This is needed because two things can change
+without ending a long poll: the text of a check's last result, and the time of a location's last report."""
 
 SMALL_KINDS = ("line", "place", "contact_group", "settings", "maintenance")
 """Kinds with few documents. All of them are always in the state."""
@@ -78,6 +79,7 @@ class Feed:
         """Code → line of the node's catalogue."""
         self._locations = Rows(LocationStatus)
         self._second_read_at = math.inf
+        """The monotonic time at which the state is read again even without a change; infinite if no read is due."""
         self._listeners: dict[Listener, None] = {}
         self._has_state = asyncio.Event()
         self._loop = asyncio.get_running_loop()
@@ -88,7 +90,7 @@ class Feed:
         self._timer = ResponseTimer()
         self._timeout_check: asyncio.TimerHandle | None = None
         self._thread: threading.Thread | None = None
-        """Guarded by the lock. None as soon as the thread decides to end."""
+        """The polling thread, guarded by `_lock`. It is set to None as soon as the thread decides to end."""
 
     async def current_state(self) -> ConsoleState:
         """The newest state; waits for the first one."""
@@ -122,7 +124,7 @@ class Feed:
 
         self.subscribe(listener)
         self.refresh_now()
-        listener(self.state or ConsoleState())
+        listener(self.state or ConsoleState())  # the feed may have that revision already
         try:
             with suppress(TimeoutError):
                 await asyncio.wait_for(reached.wait(), WRITE_TIMEOUT)
@@ -139,7 +141,8 @@ class Feed:
                 self._check_timeout()
 
     def _should_run(self) -> bool:
-        """Whether the thread continues. Takes the lock, so that a later listener starts a new thread if it ends."""
+        """Whether the polling thread continues. If not, `_thread` is cleared under the lock, so that the next listener
+        starts a new thread."""
         with self._lock:
             if self._listeners or time.monotonic() - self._last_unsubscribed < IDLE_TIMEOUT:
                 return True
@@ -147,10 +150,13 @@ class Feed:
             return False
 
     def _run(self) -> None:
-        version = ""
+        """Polls the node and publishes each new state, for as long as there are listeners."""
+        version = ""  # the version of the node's state that was last read; with "", the poll returns at once
         state = self.state or ConsoleState()
         while self._should_run():
-            started = math.inf  # the first read is slow but happens only once, so it does not lengthen the pause
+            # `started` stays infinite for a read that begins without a version. Such a read is slow but rare, so its
+            # duration does not lengthen the pause. It does not schedule a second read either.
+            started = math.inf
             retry_delay = 0.0
             try:
                 polled = self._poll(version)
@@ -187,10 +193,14 @@ class Feed:
         until_second_read = max(0.0, self._second_read_at - time.monotonic())
         timeout = min(POLL_TIMEOUT, until_second_read)
         self._timer.start_poll(timeout)
-        return self._timer.received(self.client.changes(known=version, wait=timeout, rows=False))
+        response = self.client.changes(known=version, wait=timeout, rows=False)
+        return self._timer.received(response)
 
     def _check_timeout(self) -> None:
-        """Reports an overdue response at once: the HTTP client itself would wait for a minute."""
+        """Publishes an error as soon as a response is overdue; the HTTP client itself would wait for a minute.
+
+        Schedules its own next run while the polling thread exists.
+        """
         if self._timeout_check is not None:
             self._timeout_check.cancel()
         state = self.state or ConsoleState()
@@ -210,17 +220,17 @@ class Feed:
         self._loop.call_soon_threadsafe(published.set)
         published.wait(RETRY_DELAY)
 
-    def _read(self, before: ConsoleState, changes: Changes) -> ConsoleState:
+    def _read(self, previous_state: ConsoleState, changes: Changes) -> ConsoleState:
         """Reads the new state. The documents are read only if their revision has changed."""
         status = changes.status
         revision = changes.revision
-        documents = before.documents
+        documents = previous_state.documents
         if not status.ready:
-            return replace(before, status=status, read_at=time.time(), error=None, is_unauthorized=False)
-        if revision != before.revision or not revision:
-            documents = stored_documents(dict(self._few_documents()))
+            return replace(previous_state, status=status, read_at=time.time(), error=None, is_unauthorized=False)
+        if revision != previous_state.revision or not revision:
+            documents = stored_documents(dict(self._sections_of_small_kinds()))
             custom_lines = ConsoleState(documents=documents).of_kind(CustomLine)
-            if not self.lines or custom_lines != before.of_kind(CustomLine):
+            if not self.lines or custom_lines != previous_state.of_kind(CustomLine):
                 self.lines.update((line.code, line) for line in self.client.catalogue())
         location_pages = map(self._timer.received, self.client.status_pages(LocationStatus))
         locations = self._locations.of(location_pages)
@@ -228,8 +238,8 @@ class Feed:
             status, locations=tuple(locations), documents=documents, revision=revision, read_at=time.time()
         )
 
-    def _few_documents(self) -> Iterator[tuple[str, Json]]:
-        """The sections with few documents, as far as the user may read them."""
+    def _sections_of_small_kinds(self) -> Iterator[tuple[str, Json]]:
+        """The section name and the bodies of each of the SMALL_KINDS that the user may read."""
         for kind in SMALL_KINDS:
             with suppress(Forbidden, NotFound):  # older nodes have no maintenance
                 yield SECTION_OF[kind], self._timer.received(self.client.list(kind)).body
@@ -249,7 +259,7 @@ class ResponseTimer:
 
     The thread that sends the requests sets the deadlines; other threads read them.
 
-    `last_response` is the time of the last response (Unix time).
+    `last_response` is the Unix time of the last response.
     """
 
     def __init__(self) -> None:
@@ -262,15 +272,15 @@ class ResponseTimer:
         return time.monotonic() > self._deadline
 
     def start_poll(self, seconds: float) -> None:
-        """Call it before a long poll that the node may hold for `seconds`."""
+        """Sets the deadline for a long poll that the node may hold for `seconds`."""
         self._deadline = time.monotonic() + seconds + POLL_MARGIN
 
     def received(self, response: T) -> T:
-        """Call it with each response; more requests may follow. Returns the response."""
+        """Records a response, and sets the deadline for a request that may follow. Returns `response` unchanged."""
         self.last_response = time.time()
         self._deadline = time.monotonic() + READ_TIMEOUT
         return response
 
     def stop(self) -> None:
-        """Call it when no request is under way."""
+        """Removes the deadline, because no request is under way."""
         self._deadline = math.inf

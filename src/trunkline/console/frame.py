@@ -17,9 +17,9 @@ from nicegui import context, ui
 from nicegui.elements.mixins.text_element import TextElement
 
 from trunkline.console import unsaved_input
-from trunkline.console.browser_login import LOGIN, REFUSED, end_of_login, log_out_all_tabs
+from trunkline.console.browser_login import LOGIN, REFUSED, log_out_all_tabs, reason_for_ended_login
 from trunkline.console.console_state import ConsoleState
-from trunkline.console.content_policy import allowed
+from trunkline.console.content_policy import with_nonce
 from trunkline.console.i18n import LANGUAGES, Translator
 from trunkline.console.page import TIME_ZONE_COOKIE, Page, PageContext, browser_storage, save_choice
 from trunkline.console.parts.fields import ENTER_TAKES_SUGGESTION
@@ -27,7 +27,7 @@ from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon
 from trunkline.console.parts.relative_time import ago, duration, format_time, keep_current
 from trunkline.console.parts.widgets import Text, icon_button, named
 from trunkline.console.search_dialog import add_search_dialog, draw_search_button
-from trunkline.console.unsaved_input import FORGET
+from trunkline.console.unsaved_input import FORGET_INPUT_SCRIPT
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.status import NodeStatus
 
@@ -41,9 +41,9 @@ class Theme(NamedTuple):
 
 
 THEMES = {
-    "auto": Theme(None, "brightness_auto", "Theme: system"),
-    "light": Theme(False, "light_mode", "Theme: light"),
-    "dark": Theme(True, "dark_mode", "Theme: dark"),
+    "auto": Theme(is_dark=None, icon="brightness_auto", label="Theme: system"),
+    "light": Theme(is_dark=False, icon="light_mode", label="Theme: light"),
+    "dark": Theme(is_dark=True, icon="dark_mode", label="Theme: dark"),
 }
 
 DARK_SCRIPT = (
@@ -52,15 +52,15 @@ DARK_SCRIPT = (
 )
 """Sets the theme before the framework's scripts run, so that a dark page does not flash white."""
 
-TAGS: Mapping[str, Literal["en-US", "zh-CN"]] = {"en": "en-US", "zh": "zh-CN"}
+LANGUAGE_TAGS: Mapping[str, Literal["en-US", "zh-CN"]] = {"en": "en-US", "zh": "zh-CN"}
 """Language tags for HTML (RFC 5646)."""
 
 ASSETS = Path(__file__).parent / "assets"
 
-SHEET = "\n".join(sheet.read_text() for sheet in sorted(ASSETS.glob("*.css")))
-"""All style sheets as one file, because browsers wait for each of them before they show anything."""
+STYLE_SHEET = "\n".join(sheet.read_text() for sheet in sorted(ASSETS.glob("*.css")))
+"""All style sheets as one file, which saves requests: a browser shows nothing until it has loaded every style sheet."""
 
-STYLE = f'<link rel="stylesheet" href="/style.css?{sha256(SHEET.encode()).hexdigest()[:16]}">'
+STYLE_LINK = f'<link rel="stylesheet" href="/style.css?{sha256(STYLE_SHEET.encode()).hexdigest()[:16]}">'
 """The URL contains a hash of the content, so browsers can cache it indefinitely."""
 
 TIME_ZONE_SCRIPT = f"""<script>
@@ -78,8 +78,8 @@ TIME_ZONE_SCRIPT = f"""<script>
 </script>"""
 """Stores the browser's time zone in a cookie. A page that was rendered for another UTC offset is reloaded at once.
 
-Otherwise the script waits until the page is visible, because looking up the time zone's name takes up to 0.1 s. It
-waits longer if the cookie already exists."""
+If the offset was right, the script stores the cookie only after the page is visible, because looking up the time zone's
+name takes up to 0.1 s. If the cookie already exists, the script waits 5 seconds longer."""
 
 REMOVE_PRERENDERED = """<script type="module">
   new MutationObserver((_, app) => { app.disconnect(); document.getElementById("first-sight").remove(); })
@@ -96,22 +96,28 @@ HIDDEN_TAGS = ("q-menu", "q-dialog")
 VISUAL_ATTRIBUTES = ("d", "data-title", "preserveAspectRatio", "viewBox")
 """Attributes that change how an element looks."""
 
-TO_LOG_IN = FORGET + "location.assign('/login?then=' + encodeURIComponent(location.pathname + location.search))"
+GO_TO_LOGIN_SCRIPT = (
+    FORGET_INPUT_SCRIPT + "location.assign('/login?then=' + encodeURIComponent(location.pathname + location.search))"
+)
 """Goes to the login page, and returns to this page afterwards."""
 
 
 def start_page(t: Translator, title: str) -> ui.dark_mode:
-    """Sets the title, style sheet and theme of a page. Pages that need no login use it too."""
+    """Sets the title, style sheet and theme of a page, and returns the element that switches its dark mode.
+
+    The pages that need no login call this function too.
+    """
     ui.page_title(f"{title} · trunkline")
     is_dark = THEMES[_theme()].is_dark
     utc_offset = datetime.now(UTC).astimezone(t.zone).utcoffset() or timedelta()
-    time_zone_script = TIME_ZONE_SCRIPT % (utc_offset // timedelta(minutes=1))
-    input_scripts = unsaved_input.SCRIPT + unsaved_input.LOST_INPUT + ENTER_TAKES_SUGGESTION
-    ui.add_head_html(STYLE + allowed(time_zone_script + keep_current(t) + input_scripts))
-    ui.add_body_html(allowed(DARK_SCRIPT % json.dumps(is_dark)))
+    utc_offset_minutes = utc_offset // timedelta(minutes=1)
+    time_zone_script = TIME_ZONE_SCRIPT % utc_offset_minutes
+    input_scripts = unsaved_input.CONFIRM_LEAVING_SCRIPT + unsaved_input.RESEND_INPUT_SCRIPT + ENTER_TAKES_SUGGESTION
+    ui.add_head_html(STYLE_LINK + with_nonce(time_zone_script + keep_current(t) + input_scripts))
+    ui.add_body_html(with_nonce(DARK_SCRIPT % json.dumps(is_dark)))
     client = context.client
     client.page = copy(client.page)  # all clients share the page object, but each needs its own language
-    client.page.language = TAGS[t.language]
+    client.page.language = LANGUAGE_TAGS[t.language]
     return ui.dark_mode(is_dark)
 
 
@@ -123,17 +129,18 @@ def draw_frame(ctx: PageContext, page: Page, pages: Sequence[Page]) -> ui.elemen
     """Draws the frame, and returns the element for the page's content."""
     t = ctx.t
     subject = " ".join(ctx.path.values())  # a page about one document has that document's name as its title
-    dark = start_page(t, subject or t(page.title))
-    # Without a value the framework would ask the browser for it, and report an error if that takes a second.
+    dark_mode = start_page(t, subject or t(page.title))
+    # Without `value`, the framework would ask the browser whether the drawer is open, and report an error if the
+    # browser needs more than a second.
     drawer = ui.left_drawer(value=False, bordered=True).classes("drawer").props("width=230 show-if-above")
     with ui.header().classes("bar"):
         ui.link(t("Skip to content"), "#content").classes("skip")
         icon_button("menu", t("Menu"), drawer.toggle).classes("menu-button")
         ui.link("trunkline", "/").classes("brand")
-        live = Live(t)
+        live = LiveIndicator(t)
         ui.space()
         draw_search_button(t)
-        _draw_choices(ctx, dark)
+        _draw_preferences_and_account(ctx, dark_mode)
     in_menu = [entry for entry in pages if entry.position is not None]
     offered = [entry for entry in in_menu if entry is page or entry.is_useful(ctx.state)]
     with drawer:
@@ -160,49 +167,52 @@ def _draw_kind(t: Translator, page: Page, pages: Sequence[Page]) -> None:
 
 
 def _menu(t: Translator, offered: Sequence[Page], page: Page) -> Iterator[Markup]:
-    """The links of each group, below its title."""
+    """The groups of the menu, each with its title and the links to its pages. `page` is the open page."""
     for group, members in groupby(offered, key=lambda entry: entry.group):
         links = [_link(t, entry, page) for entry in members]
         title = span(t(group), "menu-title") if group else ""
         yield html_tag("div", {"class": "menu-group"}, title, *links)
 
 
-def _link(t: Translator, page: Page, shown: Page) -> Markup:
-    current = ""
-    if page is shown:
-        current = "page"
-    elif page.contains(shown):
-        current = "true"
+def _link(t: Translator, page: Page, open_page: Page) -> Markup:
+    """The menu's link to `page`. It is marked as current if it leads to the open page, or to the list above it."""
+    aria_current = ""
+    if page is open_page:
+        aria_current = "page"
+    elif page.contains(open_page):
+        aria_current = "true"
     label = span(join_markup(icon(page.icon), span(t(page.title))), "menu-words")
-    return html_tag("a", {"href": page.path, "class": "menu-link", "aria-current": current}, label)
+    return html_tag("a", {"href": page.path, "class": "menu-link", "aria-current": aria_current}, label)
 
 
-def _draw_choices(ctx: PageContext, dark: ui.dark_mode) -> None:
+def _draw_preferences_and_account(ctx: PageContext, dark_mode: ui.dark_mode) -> None:
+    """Draws the header's buttons for the language, the theme and the account."""
     t = ctx.t
-    other = next(code for code in LANGUAGES if code != t.language)
+    other_language = next(code for code in LANGUAGES if code != t.language)
 
     def show_theme(name: str) -> None:
         theme = THEMES[name]
-        button.props(f'icon={theme.icon} aria-label="{t(theme.label)}"')
+        theme_button.props(f'icon={theme.icon} aria-label="{t(theme.label)}"')
 
     def switch_theme() -> None:
         names = list(THEMES)
-        name = names[(names.index(_theme()) + 1) % len(names)]
+        next_index = (names.index(_theme()) + 1) % len(names)
+        name = names[next_index]
         browser_storage()["theme"] = name
-        dark.set_value(THEMES[name].is_dark)
+        dark_mode.set_value(THEMES[name].is_dark)
         show_theme(name)
 
-    def leave() -> None:
+    def log_out() -> None:
         browser_storage().pop(LOGIN, None)
         log_out_all_tabs()
 
-    switch_language = ui.button(LANGUAGES[other], on_click=partial(save_choice, "language", other))
-    switch_language.props(f"flat lang={other} dense").classes("choice")
-    button = ui.button(on_click=switch_theme).props("flat round dense")
+    switch_language = ui.button(LANGUAGES[other_language], on_click=partial(save_choice, "language", other_language))
+    switch_language.props(f"flat lang={other_language} dense").classes("choice")
+    theme_button = ui.button(on_click=switch_theme).props("flat round dense")
     show_theme(_theme())
     with icon_button("person", t("Account")), ui.menu():
         ui.item(f"{ctx.user.name} · {t(ctx.user.role)}").props("disable")
-        ui.menu_item(t("Log out"), leave)
+        ui.menu_item(t("Log out"), log_out)
 
 
 @dataclass(frozen=True, slots=True)
@@ -213,7 +223,7 @@ class Notice:
     since: float | None = None
 
 
-class Live:
+class LiveIndicator:
     """The indicator in the header that shows whether the page is live, and the notices."""
 
     def __init__(self, t: Translator) -> None:
@@ -222,23 +232,24 @@ class Live:
         with ui.element("span").classes("live") as self._chip:
             ui.element("span").classes("dot").props("aria-hidden=true")
             self._label = Text("span", classes="label")
-            Text("span", t("Disconnected"), "disconnected")  # shown by the style sheet
+            Text("span", t("Disconnected"), "disconnected")  # the style sheet shows it while the connection is lost
 
     def show(self, state: ConsoleState, notice_area: MarkupElement) -> None:
         """Updates the indicator and the notices, if they changed."""
         if state.is_unauthorized:
             if state.error:
-                self._storage[REFUSED] = end_of_login(state.error).as_json()
-            ui.run_javascript(TO_LOG_IN)
+                self._storage[REFUSED] = reason_for_ended_login(state.error).as_json()
+            ui.run_javascript(GO_TO_LOGIN_SCRIPT)
         self._chip.classes(replace="live off" if state.error else "live on")
         self._label.set_text(self._t("Not updating") if state.error else self._t("Live"))
-        notice_area.show(*(self._notice(notice, is_over=bool(state.error)) for notice in notices(self._t, state)))
+        notice_area.show(*(self._notice(notice, as_time_ago=bool(state.error)) for notice in notices(self._t, state)))
 
-    def _notice(self, notice: Notice, *, is_over: bool) -> Markup:
+    def _notice(self, notice: Notice, *, as_time_ago: bool) -> Markup:
+        """A notice with its age, written as "5 min ago" if `as_time_ago`, and otherwise as "for 5 min"."""
         if notice.since is None:
             return html_tag("p", {}, notice.text)
-        passed = ago(self._t, notice.since) if is_over else duration(self._t, notice.since)
-        return html_tag("p", {}, notice.text, " (", passed, ")")
+        age = ago(self._t, notice.since) if as_time_ago else duration(self._t, notice.since)
+        return html_tag("p", {}, notice.text, " (", age, ")")
 
 
 def notices(t: Translator, state: ConsoleState) -> tuple[Notice, ...]:
@@ -257,42 +268,46 @@ def notices(t: Translator, state: ConsoleState) -> tuple[Notice, ...]:
     status = state.status
     if not status:
         return ()
-    result = [Notice(_sentence(t.reason(problem.reason)), problem.since) for problem in status.problems]
-    reason = _without_problems(status)
+    all_notices = [Notice(_capitalized(t.reason(problem.reason)), problem.since) for problem in status.problems]
+    reason = _reason_without_problems(status)
     has_details = any(name != "revision" for name, _ in reason.parameters)
     if not status.ready:
-        result.append(Notice(t("The node does not answer DNS queries yet: {why}", why=t.reason(reason))))
+        all_notices.append(Notice(t("The node does not answer DNS queries yet: {why}", why=t.reason(reason))))
     elif status.stale and has_details:
-        result.append(Notice(_sentence(t.reason(reason))))
+        all_notices.append(Notice(_capitalized(t.reason(reason))))
     if status.held_reason:
-        result.append(Notice(t("The brake holds back changes of answers: {why}", why=t.reason(status.held_reason))))
-    return tuple(result)
+        all_notices.append(
+            Notice(t("The brake holds back changes of answers: {why}", why=t.reason(status.held_reason)))
+        )
+    return tuple(all_notices)
 
 
-def _sentence(text: str) -> str:
+def _capitalized(text: str) -> str:
     return text[:1].upper() + text[1:]
 
 
-def _without_problems(status: NodeStatus) -> Reason:
+def _reason_without_problems(status: NodeStatus) -> Reason:
     """The reason of the node's status without its problems, which have their own notices."""
     problems = [problem.reason for problem in status.problems]
+    # A reason that combines several others has them in the parameter `reasons`.
     parts = dict(status.reason.parameters).get("reasons", (status.reason,))
-    return several([part for part in parts if part not in problems] or [status.reason])
+    other_parts = [part for part in parts if part not in problems]
+    return several(other_parts or [status.reason])
 
 
 def add_prerendered_page() -> None:
     """Adds a copy of the finished page as plain HTML, which is shown until the framework's scripts have drawn the
     page. It is inert: buttons work once the scripts run."""
-    prerendered = html_tag("div", {"id": "first-sight", "inert": "inert"}, _drawn(context.client.layout))
-    ui.add_body_html(prerendered + allowed(REMOVE_PRERENDERED))
+    prerendered = html_tag("div", {"id": "first-sight", "inert": "inert"}, _html_of(context.client.layout))
+    ui.add_body_html(prerendered + with_nonce(REMOVE_PRERENDERED))
 
 
-def _drawn(element: ui.element) -> Markup:
+def _html_of(element: ui.element) -> Markup:
     """The HTML of an element. A component of the framework becomes a `div` whose classes begin with the component's
     name, because the framework's style sheet and the console's both select by that name."""
     if not element.visible or element.tag in HIDDEN_TAGS:
         return Markup()
-    is_component = "-" in element.tag
+    is_component = "-" in element.tag  # such as q-btn; plain HTML tags have no hyphen
     classes = list(element.classes)
     if is_component:
         if "dense" in element.props:
@@ -304,4 +319,6 @@ def _drawn(element: ui.element) -> Markup:
     if isinstance(element, MarkupElement):
         return html_tag(element.tag, attributes, element.markup)
     text = element.text if isinstance(element, TextElement) else ""
-    return html_tag("div" if is_component else element.tag, attributes, text, *map(_drawn, element.default_slot))
+    tag = "div" if is_component else element.tag
+    children = map(_html_of, element.default_slot)
+    return html_tag(tag, attributes, text, *children)

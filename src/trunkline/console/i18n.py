@@ -48,11 +48,12 @@ JUDGEMENT: Mapping[str, str] = {
     "p70_ok": "at least 70 %",
     "all_ok": "all",
 }
+"""Judgement → how many members must be up, in words."""
 
 TIME_FORMAT = "%Y-%m-%d %H:%M:%S"
 
 ANY_LINE = "any"
-"""The line of answers that are the same for all clients."""
+"""The pseudo line code of an answer that is the same for all clients."""
 
 _LOCALE_MODULES = [import_module(module.name) for module in iter_modules(locale_zh.__path__, f"{locale_zh.__name__}.")]
 
@@ -66,17 +67,19 @@ ENGLISH_REASONS = {
     "choose_prefix": "choose another prefix for the names",
     "create_zone": "enter {name} as the zone to create it, or create the zone first",
 }
-"""The English templates. The console overrides two that name command-line options, because it has fields instead."""
+"""The English templates of reasons. Two are replaced: their usual texts name command-line options, and the console has
+input fields instead."""
 
 REASONS: Mapping[str, Mapping[str, str]] = {"en": ENGLISH_REASONS, "zh": CHINESE_REASONS}
-"""By language: the template of each code."""
+"""Language → reason code → template."""
 
 
 @dataclass(frozen=True)
 class Translator:
     """`t("Delete {name}", name=name)` is that text in the user's language.
 
-    `zone` is the user's time zone, None for this machine's. `lines` is code → line of the node's catalogue.
+    `zone` is the user's time zone; None means this machine's time zone. `lines` is the node's catalogue of lines, by
+    their codes.
     """
 
     language: str = "en"
@@ -84,15 +87,15 @@ class Translator:
     lines: Mapping[str, CatalogueLine] = field(default_factory=dict, compare=False)
 
     def __call__(self, english: str, **values: object) -> str:
-        """Texts without a translation stay English, for example names."""
+        """Translates a text and fills in its values. A text without a translation, such as a name, stays as it is."""
         translated = CHINESE.get(english, english) if self.language == "zh" else english
         return without_direction_marks(translated.format(**values)) if values else translated
 
     def line(self, code: str) -> str:
         """The name of a line, such as `China Mobile`; its code if it has no name."""
-        combined = lines_in(code)
-        if len(combined) > 1:
-            return " + ".join(map(self.line, combined))
+        combined_codes = lines_in(code)
+        if len(combined_codes) > 1:
+            return " + ".join(map(self.line, combined_codes))
         line = self.lines.get(code)
         if line is None:
             return self("Everyone") if code == ANY_LINE else code
@@ -103,18 +106,21 @@ class Translator:
         return datetime.fromtimestamp(at, UTC).astimezone(self.zone).strftime(form)
 
     def change_reason(self, reason: str) -> str:
-        """The reason of a change. What users wrote is not translated."""
+        """Translates the reason of a write if a node generated it. Reasons that users typed stay as they are."""
         return REASONS_OF_NODES.get(reason, reason) if self.language == "zh" else reason
 
     @cached_property
     def _reasons(self) -> Language:
-        shown = {**ENGLISH.shown, **dict.fromkeys(("line", "lines", "carrier"), self.line)}
-        shown |= {"at": self.time, "judgement": lambda code: f"“{self(JUDGEMENT.get(code, code))}”"}
+        """Writes reasons in the user's language. Each formatter writes the parameters that have its name."""
+        formatters = {**ENGLISH.shown, **dict.fromkeys(("line", "lines", "carrier"), self.line)}
+        formatters["at"] = self.time
+        formatters["judgement"] = lambda code: f"“{self(JUDGEMENT.get(code, code))}”"
         if self.language == "zh":
-            shown |= dict.fromkeys(("kind", "kinds", "noun"), self._kind)
-            shown |= {"state": lambda state: STATES.get(state, state), "why": self.change_reason}
-            shown["error"] = self._error
-        return Language(REASONS[self.language], shown)
+            formatters |= dict.fromkeys(("kind", "kinds", "noun"), self._kind)
+            formatters["state"] = lambda state: STATES.get(state, state)
+            formatters["why"] = self.change_reason
+            formatters["error"] = self._error
+        return Language(REASONS[self.language], formatters)
 
     def _kind(self, kind: str) -> str:
         name = KINDS.get(kind.replace(" ", "_"))
@@ -142,7 +148,7 @@ class Translator:
         return self.reason(reason_of(error))
 
     def refusal_with_advice(self, error: Exception) -> str:
-        """The message of a write's error. A conflict also says what to do about it."""
+        """The message for a failed write. For a conflict, it also says what the user should do."""
         advice = self("Another user changed this in the meantime. Check the current version and try again.")
         return f"{advice} ({self.refusal(error)})" if isinstance(error, Conflict) else self.refusal(error)
 
@@ -158,9 +164,9 @@ def zone_of(text: str) -> tzinfo | None:
     return None
 
 
-def preferred(accepted: str) -> str:
+def preferred_language(accept_language: str) -> str:
     """The first supported language of an Accept-Language header (RFC 9110 12.5.4)."""
-    for part in accepted.lower().split(","):
+    for part in accept_language.lower().split(","):
         tag, _, _ = part.strip().partition(";")
         code, _, _ = tag.partition("-")
         if code in LANGUAGES:

@@ -65,20 +65,20 @@ def _axis(first: float, last: float) -> Axis:
 def latencies_by_step(checks: Sequence[Check], axis: Axis) -> Values:
     """For each step, the milliseconds of its slowest check, or None if one of its checks got no response.
 
-    A step without a check repeats the check before it. Steps after the last check have no value.
+    A step without a check takes the value of the last check before it. Steps after the last check have no value.
     """
     checks_by_step: dict[int, list[Check]] = {}
     for check in checks:
         checks_by_step.setdefault(int(axis.position(check.at)), []).append(check)
     values: list[float | None] = [None] * axis.steps
-    previous: list[Check] = []
+    previous_check: list[Check] = []  # empty, or the last check of the earlier steps
     last_step = max(checks_by_step, default=-1)
     for step in range(last_step + 1):
-        current = checks_by_step.get(step, previous)
-        answered = _milliseconds(current)
-        if answered and len(answered) == len(current):
-            values[step] = max(answered)
-        previous = current[-1:]
+        step_checks = checks_by_step.get(step, previous_check)
+        latencies = _milliseconds(step_checks)
+        if latencies and len(latencies) == len(step_checks):
+            values[step] = max(latencies)
+        previous_check = step_checks[-1:]
     return values
 
 
@@ -93,13 +93,13 @@ def _title(task: CheckedTask) -> str:
 
 
 def _summary(t: Translator, checks: Sequence[Check]) -> str:
-    answered = _milliseconds(checks)
-    if not answered:
+    latencies = _milliseconds(checks)
+    if not latencies:
         return t("no response to {count} checks", count=len(checks))
     return t(
         "median {median} ms, maximum {maximum} ms; no response to {lost} of {count} checks",
-        median=f"{median(answered):.1f}",
-        maximum=f"{max(answered):.1f}",
-        lost=len(checks) - len(answered),
+        median=f"{median(latencies):.1f}",
+        maximum=f"{max(latencies):.1f}",
+        lost=len(checks) - len(latencies),
         count=len(checks),
     )

@@ -1,4 +1,4 @@
-"""The pages that need no login: the login by a token, and the page for unknown URLs."""
+"""The pages that need no login: the page on which users log in with a token, and the page for unknown URLs."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ MAX_LENGTH = 4_000
 
 
 def login_routes(url: str) -> APIRouter:
-    """The routes of the login page and of its form. `url` is the node's API.
+    """The routes of the login page and of its form. `url` is the URL of the node's API.
 
     The form is plain HTML, so that browsers can save the token.
     """
@@ -37,13 +37,14 @@ def login_routes(url: str) -> APIRouter:
     async def log_in(
         request: Request, token: Annotated[str, Form()] = "", then: Annotated[str, Form()] = "/"
     ) -> RedirectResponse:
+        """Receives the form. `then` is the page to open after the login."""
         secret = token.strip()[:MAX_LENGTH]
         then = then if len(then) <= MAX_LENGTH else "/"
         if reason := await asyncio.to_thread(_login_error, url, secret, client_host(request)):
             browser_storage()[REFUSED] = reason.as_json()
-            return RedirectResponse(f"/login?then={quote(then, safe='')}", 303)
+            return RedirectResponse(f"/login?then={quote(then, safe='')}", status_code=303)
         store_login(request.session, browser_storage(), secret)
-        return RedirectResponse(local_path(then), 303)
+        return RedirectResponse(local_path(then), status_code=303)
 
     @ui.page("/login", title="trunkline")
     async def login(request: Request) -> None:
@@ -62,11 +63,13 @@ def token_of(request: Request) -> str:
 
 def local_path(path: str) -> str:
     """The path if it stays within the console, else "/": links must not lead to other sites."""
-    return path if path.startswith("/") and not path.startswith(("//", "/\\")) else "/"
+    names_another_host = path.startswith(("//", "/\\"))  # browsers read both as the beginning of a host name
+    return path if path.startswith("/") and not names_another_host else "/"
 
 
-def draw_login(t: Translator, then: str, refused: str) -> None:
-    """`then` is the page to open after the login, `refused` the reason why the last token was refused."""
+def draw_login(t: Translator, then: str, refusal_text: str) -> None:
+    """Draws the login page. `then` is the page to open after the login. `refusal_text` says why the last token was
+    refused, if it was."""
     start_page(t, t("Log in"))
     with ui.element("div").classes("login").props("id=content"), ui.element("div").classes("panel"):
         Text("h1", "trunkline", "brand")
@@ -77,8 +80,8 @@ def draw_login(t: Translator, then: str, refused: str) -> None:
                 "id=token name=token type=password autocomplete=current-password required autofocus"
             )
             ui.element("input").props(f'type=hidden name=then value="{quote(then, safe="/?=&%")}"')
-            if refused:
-                Text("p", refused, "refused").props("role=alert")
+            if refusal_text:
+                Text("p", refusal_text, "refused").props("role=alert")
             Text("button", t("Log in"), "primary").props("type=submit")
         Text("p", t("You find a token in the file `token` of the node's state folder."), "quiet")
         for code, name in LANGUAGES.items():
@@ -94,7 +97,7 @@ def _login_error(url: str, secret: str, address: str) -> Reason | None:
             user = client.me()
             if user.permissions and "POST /logins" not in user.permissions.routes:
                 return Reason("token_cannot_log_in", role=user.role)
-            with suppress(NotFound):  # an older node
+            with suppress(NotFound):  # an older node has no route for recording logins
                 client.record_login()
     except TrunklineError as error:
         return reason_of(error)

@@ -12,10 +12,10 @@ MIN_IDLE_SHARE = 0.01
 """The lower limit of the measured idle share, which avoids a division by zero."""
 
 PROC_STAT = Path("/proc/stat")
-"""The processor time of all cores, by use: proc_stat(5)."""
+"""Its first line has the processor time of all cores together, with a column for each kind of use; see proc_stat(5)."""
 
 TIME_COLUMNS = 8
-"""The columns of PROC_STAT that add up to the total. Later columns repeat parts of them."""
+"""How many columns of PROC_STAT add up to the total time. The later columns count time that these already include."""
 
 IDLE_COLUMN = 3
 
@@ -44,7 +44,7 @@ class CpuIdle:
     def share(self) -> float:
         """The idle share of all cores since the last call, from 0 to 1. The first call measures since boot."""
         ticks = self._read_ticks()
-        elapsed = [now - before for now, before in zip(ticks, self._last_ticks, strict=True)]
+        elapsed = [current - previous for current, previous in zip(ticks, self._last_ticks, strict=True)]
         self._last_ticks = ticks
         return elapsed[IDLE_COLUMN] / max(sum(elapsed), 1)
 

@@ -19,7 +19,7 @@ from nicegui.storage import request_contextvar
 from trunkline.client import Client, Fetched, Json, StatusPage
 from trunkline.console.console_state import ConsoleState, D, DocumentId, stored_document
 from trunkline.console.feed import Feed, Listener
-from trunkline.console.i18n import Translator, preferred, zone_of
+from trunkline.console.i18n import Translator, preferred_language, zone_of
 from trunkline.errors import TrunklineError
 from trunkline.results.security import Holder
 
@@ -34,7 +34,7 @@ RESEND_CHECK_INTERVAL = 0.02
 
 
 class Group(StrEnum):
-    """The groups of the menu, in their order, and their titles. Home has none."""
+    """The groups of the menu, in their order. The values are their titles. The page Home is in the group NONE."""
 
     NONE = ""
     OBJECTS = "Objects"
@@ -59,7 +59,7 @@ class Page:
     group: Group = Group.NONE
 
     def contains(self, page: Page) -> bool:
-        """Whether this page is `page` itself, or the list that contains the object of `page`."""
+        """Whether `page` is this page or lies below it, as `/pools/{name}` lies below the list `/pools`."""
         return page is self or page.path.startswith(f"{self.path}/")
 
 
@@ -76,15 +76,18 @@ W = TypeVar("W", bound=Written)
 
 @dataclass(frozen=True, slots=True)
 class PageContext:
-    """What an open page works with. `user` is the token of the login, with its permissions. `path` and `query` are the
-    parameters of the page's URL. Each of the `updates` reads and shows a part of the page."""
+    """What an open page works with."""
 
     t: Translator
     feed: Feed
     user: Holder
+    """The name, role and permissions of the token with which the user logged in."""
     path: Mapping[str, str]
+    """The parameters in the path of the page's URL."""
     query: Mapping[str, str]
+    """The parameters in the query string of the page's URL."""
     updates: list[Callable[[], Awaitable[None]]] = field(default_factory=list)
+    """Functions that each read and show one part of the page. All of them run after a write."""
 
     @property
     def client(self) -> Client:
@@ -104,8 +107,8 @@ class PageContext:
     def may_use(self, route: str) -> bool:
         """Whether the user may use a route of the API, such as "POST /tokens".
 
-        The node enforces permissions; pages only hide what it would refuse. An older node does not list them, so pages
-        offer everything then.
+        The node enforces permissions; pages only hide what the node would refuse. An older node does not list a token's
+        permissions, and then pages offer everything.
         """
         permissions = self.user.permissions
         return permissions is None or route in permissions.routes
@@ -114,18 +117,20 @@ class PageContext:
         """Runs a method of the client in a thread and returns its result. Raises TrunklineError."""
         return await asyncio.to_thread(work, *args, **kwargs)
 
-    async def statuses(self, shape: type[T], limit: int, **filters: Json) -> StatusPage[T]:
-        """Up to `limit` status rows of the type `shape`; all pages share one read. Raises TrunklineError.
+    async def statuses(self, row_type: type[T], limit: int, **filters: Json) -> StatusPage[T]:
+        """Up to `limit` status rows of `row_type`. Pages that ask for the same rows share one request to the node.
+        Raises TrunklineError.
 
         For `filters`, see `NodeReader.statuses`.
         """
         read_at = self.state.read_at
-        return await self.call(lambda: self.feed.reader.statuses(read_at, shape, limit=limit, **filters))
+        return await self.call(lambda: self.feed.reader.statuses(read_at, row_type, limit=limit, **filters))
 
     async def get(self, model: type[D], key: str) -> Fetched[D]:
         """A document as it is now, and its revision. Raises NotFound and other TrunklineErrors."""
         fetched = await self.call(self.client.get, model.kind, key)
-        return Fetched(await self.call(stored_document, model, fetched.body), fetched.revision)
+        document = await self.call(stored_document, model, fetched.body)
+        return Fetched(document, fetched.revision)
 
     async def read_documents(self, ids: Iterable[DocumentId]) -> ConsoleState:
         """The state with these documents as they are now, and everything that they use. Raises TrunklineError."""
@@ -154,7 +159,7 @@ class PageContext:
         return True
 
     def show_error(self, error: Exception) -> None:
-        """Shows any exception to the user, also an internal one, so that a button never seems to do nothing."""
+        """Shows an exception to the user. Internal errors are shown too, so that a button never seems to do nothing."""
         if isinstance(error, TrunklineError):
             self.show_error_text(self.t.refusal_with_advice(error))
         else:
@@ -164,30 +169,33 @@ class PageContext:
         """Shows a message above the buttons of the open dialog. If no dialog is open, shows a notification that stays
         until the user closes it."""
         elements = page_context.client.elements.values()
-        dialogs = [element for element in elements if isinstance(element, ui.dialog) and element.value]
-        if not dialogs:
+        open_dialogs = [element for element in elements if isinstance(element, ui.dialog) and element.value]
+        if not open_dialogs:
             ui.notify(text, type="negative", multi_line=True, timeout=0, close_button=self.t("Close"))
             return
-        card = dialogs[-1].default_slot.children[0]
-        for earlier in [element for element in card if "dialog-error" in element.classes]:
-            earlier.delete()
+        top_dialog = open_dialogs[-1]
+        card = top_dialog.default_slot.children[0]
+        earlier_messages = [element for element in card if "dialog-error" in element.classes]
+        for earlier_message in earlier_messages:
+            earlier_message.delete()
         with card:
             message = ui.label(text).classes("refused dialog-error").props("role=alert")
-        message.move(target_index=len(card.default_slot.children) - 2)
+        buttons_index = len(card.default_slot.children) - 2  # the new message is last, and the buttons are before it
+        message.move(target_index=buttons_index)
 
     def on_update(self, listener: Listener) -> None:
         """Calls `listener` with the current state, and with each new one while a browser shows the page.
 
-        A browser that reconnects, for example after sleep, gets the newest state then.
+        A browser that reconnects, for example after the computer slept, gets the newest state when it is back.
         """
         client = page_context.client
         feed = self.feed
-        shown = self.feed.state
+        shown_state = self.feed.state
 
         def update(state: ConsoleState) -> None:
-            nonlocal shown
-            if state is not shown:
-                shown = state
+            nonlocal shown_state
+            if state is not shown_state:
+                shown_state = state
                 request_contextvar.set(client.request)  # buttons that are created now may need the browser's storage
                 with client:
                     listener(state)
@@ -202,25 +210,25 @@ class PageContext:
             if feed.state is not None:
                 update(feed.state)
 
-        def end() -> None:
+        def pause() -> None:
             if not client.has_socket_connection:
                 feed.unsubscribe(update)
 
         client.on_connect(resume)
-        client.on_disconnect(end)
+        client.on_disconnect(pause)
         client.on_delete(lambda: feed.unsubscribe(update))
         if client.has_socket_connection:  # this part of the page was created after the page was loaded
             feed.subscribe(update)
-        if shown is not None:
-            listener(shown)
+        if shown_state is not None:
+            listener(shown_state)
 
     def run_every(self, seconds: float, work: Callable[[], Awaitable[None]]) -> None:
-        """Runs `work` at this interval while a browser shows the page; updates for a disconnected browser would be
-        lost. Errors are ignored: the frame reports that the node does not respond."""
+        """Runs `work` at this interval, but only while the browser is connected: updates for a disconnected browser
+        would be lost. TrunklineErrors are ignored, because the frame reports that the node does not respond."""
         client = page_context.client
         element = page_context.slot.parent
 
-        async def try_call() -> None:
+        async def run_if_connected() -> None:
             if client.has_socket_connection:
                 with suppress(TrunklineError):
                     await work()
@@ -228,9 +236,10 @@ class PageContext:
         @cache  # starts the timer only once, even if the browser reconnects
         def start() -> None:
             with element:
-                ui.timer(seconds, try_call)
+                ui.timer(seconds, run_if_connected)
 
-        client.on_connect(start)  # with an earlier timer, the framework would send the page before it is complete
+        # If the timer were created before the browser connects, the framework would send an incomplete page.
+        client.on_connect(start)
         if client.has_socket_connection:
             start()
 
@@ -241,7 +250,7 @@ def browser_storage() -> dict[str, Any]:
 
 
 def save_choice(name: str, value: str) -> None:
-    """Saves the language or the theme for this browser, and shows the page with it."""
+    """Saves the language or the theme for this browser, and reloads the page so that the choice takes effect."""
     browser_storage()[name] = value
     ui.navigate.reload()
 
@@ -252,7 +261,7 @@ def client_host(request: Request) -> str:
 
 
 def translator_for(request: Request) -> Translator:
-    """The chosen language, or the browser's; times in the browser's time zone."""
-    language = browser_storage().get("language") or preferred(request.headers.get("accept-language", ""))
+    """A translator for the language that the user chose, or else the browser's language, and for its time zone."""
+    language = browser_storage().get("language") or preferred_language(request.headers.get("accept-language", ""))
     time_zone = unquote(request.cookies.get(TIME_ZONE_COOKIE, ""))
     return Translator(language, zone_of(time_zone))

@@ -26,7 +26,7 @@ from trunkline.runtime.tls import Certificate
 from trunkline.runtime.tls_files import TlsFiles
 
 MAX_REQUESTS = 32
-"""Simultaneous requests to the node; further ones wait."""
+"""The maximum number of simultaneous requests to the node. Further requests wait."""
 
 NICE = 15
 """Nice value (see nice(2)). DNS and health checks take precedence: on a busy core the console gets about one thirtieth
@@ -36,27 +36,27 @@ TIMER_SLACK = 50_000_000
 """Nanoseconds by which timers may be late, so that one wake-up serves several of them: prctl(2), PR_SET_TIMERSLACK."""
 
 START_TIMEOUT = 60.0
-"""Seconds that a child process waits for its port."""
+"""Seconds that a console in a child process waits for its port to become free."""
 
 
 @dataclass(frozen=True, slots=True)
 class Settings:
-    """How the console runs. `listen` is (address, port), `url` the node's API, `folder` holds logins and drafts.
-
-    A `child` process ends when its standard input closes. It also waits for its port, which an earlier console may
-    still be using.
-
-    Without `tls` the console serves plain HTTP. `insecure` suppresses the warning that is logged if `url` is plain HTTP
-    to another machine.
-    """
+    """How the console runs."""
 
     listen: tuple[str, int]
+    """The console's address and port."""
     url: str
+    """The URL of the node's API."""
     folder: Path
+    """The folder in which logins and drafts are stored."""
     log_format: str = "text"
     child: bool = False
+    """Whether the console is a child process. It then ends when its standard input closes, and at the start it waits
+    for its port, which an earlier console may still be using."""
     tls: TlsFiles | None = None
+    """The certificate and key for HTTPS. Without them, the console serves plain HTTP."""
     insecure: bool = False
+    """Suppresses the warning that is logged if `url` is plain HTTP to another machine."""
     pacing: Pacing = field(default_factory=Pacing)
 
 
@@ -77,11 +77,13 @@ def run_console(settings: Settings) -> None:
     os.sched_setscheduler(0, os.SCHED_BATCH, os.sched_param(0))  # never preempts the processes that answer DNS queries
     Path("/proc/self/timerslack_ns").write_text(str(TIMER_SLACK))
     if settings.child:
-        threading.Thread(target=_end_with_input, daemon=True).start()
+        threading.Thread(target=_terminate_when_stdin_closes, daemon=True).start()
     certificate = Certificate(settings.tls) if settings.tls else None
-    with _open_port(settings.listen, START_TIMEOUT if settings.child else 0.0) as listener:
-        remove_former_logins(settings.folder)  # an earlier process has stopped now
-        app = create_console(settings.url, _secret(settings.folder / "cookie_secret"), settings.pacing)
+    port_timeout = START_TIMEOUT if settings.child else 0.0
+    with _open_port(settings.listen, port_timeout) as listener:
+        remove_former_logins(settings.folder)  # the port is ours, so no earlier console still uses these files
+        cookie_secret = _cookie_secret(settings.folder / "cookie_secret")
+        app = create_console(settings.url, cookie_secret, settings.pacing)
         tune_gc()
         config = uvicorn.Config(
             app,
@@ -96,9 +98,10 @@ def run_console(settings: Settings) -> None:
 
         async def serve() -> None:
             asyncio.get_running_loop().set_default_executor(ThreadPoolExecutor(MAX_REQUESTS))
-            certificate_watch = asyncio.create_task(certificate.follow(_log_changes())) if certificate else None
+            certificate_watch = asyncio.create_task(certificate.follow(_problem_logger())) if certificate else None
             scheme = "https" if certificate else "http"
-            log.info(f"console on {scheme}://{join_host_port(*listener.getsockname()[:2])}; node at {settings.url}")
+            host, port, *_ = listener.getsockname()
+            log.info(f"console on {scheme}://{join_host_port(host, port)}; node at {settings.url}")
             await uvicorn.Server(config).serve(sockets=[listener])
             if certificate_watch:
                 certificate_watch.cancel()
@@ -106,7 +109,7 @@ def run_console(settings: Settings) -> None:
         asyncio.run(serve())
 
 
-def _log_changes() -> Callable[[Reason | None], None]:
+def _problem_logger() -> Callable[[Reason | None], None]:
     """Returns a callback that logs each certificate problem once, although the problem is reported every second."""
     last_problem: Reason | None = None
 
@@ -119,7 +122,7 @@ def _log_changes() -> Callable[[Reason | None], None]:
     return report
 
 
-def _end_with_input() -> None:
+def _terminate_when_stdin_closes() -> None:
     """Waits until standard input closes, and then terminates the process."""
     while os.read(0, 4096):
         pass
@@ -127,8 +130,10 @@ def _end_with_input() -> None:
 
 
 def _open_port(address: tuple[str, int], timeout: float) -> socket.socket:
-    """Listens on the port, so that connections are accepted as soon as the log names the address. Tries again for
-    `timeout` seconds, then raises AddressInUse."""
+    """Opens the listening socket. If that fails, tries again for `timeout` seconds, and then raises AddressInUse.
+
+    The socket is opened before the server starts, so that clients can connect as soon as the log names the address.
+    """
     host, _ = address
     is_ipv6 = ":" in host
     deadline = time.monotonic() + timeout
@@ -148,7 +153,7 @@ def _open_port(address: tuple[str, int], timeout: float) -> socket.socket:
         return listener
 
 
-def _secret(path: Path) -> str:
+def _cookie_secret(path: Path) -> str:
     """The key that signs the session cookies; created at the first start."""
     if not path.exists():
         path.write_text(secrets.token_urlsafe(32))

@@ -27,7 +27,7 @@ from trunkline.results.status import StatusRows
 T = TypeVar("T")
 
 MAX_KEYS_PER_REQUEST = 100
-"""Documents that are read with one request."""
+"""The maximum number of documents that one request asks for."""
 
 MAX_CACHED_RESULTS = 200
 """The maximum number of cached results, which limits the cache while the node's state does not change."""
@@ -40,7 +40,7 @@ MAX_ENTRIES = 12
 """How many entries of each log are read."""
 
 MAX_CHANGES = 3
-"""How many changes of each write are read. The others are only counted."""
+"""How many changed documents are read for each write in the history. The others are only counted."""
 
 LOG_DELAY = 0.3
 """Seconds that the node may need to log a change after the change took effect in its answers."""
@@ -49,14 +49,14 @@ LOG_DELAY = 0.3
 class NodeReader:
     """A thread-safe cache of reads from the node, shared by all open pages. The methods raise TrunklineError.
 
-    A result is read again when `read_at`, the time at which the feed read its state, has changed.
+    `read_at` is the time at which the feed read its state. The cache is emptied whenever that time changes.
     """
 
     def __init__(self, client: Client) -> None:
         self._client = client
         self._lock = Lock()
         self._read_at = -1.0
-        self._known: dict[object, Future[Any]] = {}
+        self._cache: dict[object, Future[Any]] = {}
         self._duration = 0.0
 
     def take_duration(self) -> float:
@@ -67,39 +67,41 @@ class NodeReader:
         return duration
 
     def result(self, read_at: float, method: Callable[[Client], T]) -> T:
-        """The result of a method of the client that needs no arguments."""
-        return self._once(read_at, method, partial(method, self._client))
+        """The cached result of a method of the client that takes no arguments."""
+        return self._read_once(read_at, method, partial(method, self._client))
 
     def statuses(
-        self, read_at: float, shape: type[T], *, limit: int, order: str = "severity", **filters: Json
+        self, read_at: float, row_type: type[T], *, limit: int, order: str = "severity", **filters: Json
     ) -> StatusPage[T]:
-        """Up to `limit` status rows of the type `shape` that match the API's `filters`; by default, problems first.
+        """Up to `limit` status rows of `row_type` that match the API's `filters`. By default, problems come first.
 
         The filter `skip` leaves out that many rows at the beginning.
         """
-        read = partial(self._client.status_page, shape, limit=limit, order=order, **filters)
-        return self._once(read_at, (shape, limit, order, *sorted(filters.items())), read)
+        read = partial(self._client.status_page, row_type, limit=limit, order=order, **filters)
+        cache_key = (row_type, limit, order, *sorted(filters.items()))
+        return self._read_once(read_at, cache_key, read)
 
     def documents(self, state: ConsoleState, ids: Collection[DocumentId]) -> ConsoleState:
         """The feed's state with these documents, everything that they use, and the status rows of all of them.
         Documents that do not exist are left out."""
-        return self._once(state.read_at, frozenset(ids), lambda: self.read_documents(state, ids))
+        return self._read_once(state.read_at, frozenset(ids), lambda: self.read_documents(state, ids))
 
     def forget_documents(self, ids: Collection[DocumentId]) -> None:
         """Makes the next call of `documents` with these IDs ask the node."""
         with self._lock:
-            self._known.pop(frozenset(ids), None)
+            self._cache.pop(frozenset(ids), None)
 
     def read_documents(self, state: ConsoleState, ids: Iterable[DocumentId]) -> ConsoleState:
-        """Reads from the node what `documents` returns, without the cache."""
-        by_kind: dict[str, list[str]] = {}
+        """Returns the same as `documents`, but always reads from the node and not from the cache."""
+        keys_by_kind: dict[str, list[str]] = {}
         for kind, key in ids:
-            # An override is read with its address.
-            by_kind.setdefault("address" if kind == "override" else kind, []).append(key)
+            # The node returns an override as a dependency of its address, which has the same key.
+            requested_kind = "address" if kind == "override" else kind
+            keys_by_kind.setdefault(requested_kind, []).append(key)
         documents = dict(state.documents)
         rows: dict[DocumentId, ObjectStatus] = {}
         revision = state.revision
-        for kind, keys in by_kind.items():
+        for kind, keys in keys_by_kind.items():
             for first in range(0, len(keys), MAX_KEYS_PER_REQUEST):
                 fetched = self._client.dependencies(kind, keys[first : first + MAX_KEYS_PER_REQUEST])
                 documents |= stored_documents(fetched.body.documents)
@@ -107,23 +109,24 @@ class NodeReader:
                 revision = fetched.revision
         return replace(state, revision=revision, documents=documents, rows=rows)
 
-    def _once(self, read_at: float, cache_key: object, read: Callable[[], T]) -> T:
+    def _read_once(self, read_at: float, cache_key: object, read: Callable[[], T]) -> T:
         """The result of `read`, which is called once for all pages that ask with the same key."""
         with self._lock:
             if read_at != self._read_at:
                 self._read_at = read_at
-                self._known = {}
-            known = self._known
-            is_first = cache_key not in self._known
-            result: Future[T] = known.setdefault(cache_key, Future())
-            while len(known) > MAX_CACHED_RESULTS:
-                del known[next(iter(known))]
+                self._cache = {}
+            cache = self._cache
+            is_first = cache_key not in self._cache
+            result: Future[T] = cache.setdefault(cache_key, Future())
+            while len(cache) > MAX_CACHED_RESULTS:
+                oldest_key = next(iter(cache))
+                del cache[oldest_key]
         if is_first:
             began = time.monotonic()
             try:
                 result.set_result(read())
             except BaseException as error:
-                known.pop(cache_key, None)
+                cache.pop(cache_key, None)
                 result.set_exception(error)
             with self._lock:
                 self._duration += time.monotonic() - began
@@ -131,9 +134,9 @@ class NodeReader:
 
 
 def _rows_by_id(status: StatusRows) -> dict[DocumentId, ObjectStatus]:
-    kinds = {shape: kind for kind, shape in STATUS_TYPES.items()}
+    kind_by_row_type = {row_type: kind for kind, row_type in STATUS_TYPES.items()}
     rows: list[ObjectStatus] = [*status.access_domains, *status.pools, *status.addresses, *status.monitors]
-    return {DocumentId(kinds[type(row)], row_key(row)): row for row in rows}
+    return {DocumentId(kind_by_row_type[type(row)], row_key(row)): row for row in rows}
 
 
 MAX_COUNTER_AGE = 60.0
@@ -141,24 +144,26 @@ MAX_COUNTER_AGE = 60.0
 
 
 class Meter:
-    """Reads the node's counters. `read` can be called from any thread."""
+    """Computes query rates from the node's counters. `read` can be called from any thread."""
 
     def __init__(self, client: Client) -> None:
         self._client = client
         self._lock = Lock()
-        self._last: Traffic | None = None
-        self._at = 0.0
+        self._last_counters: Traffic | None = None
+        self._counters_read_at = 0.0
         self._rates = Rates()
 
     def read(self) -> Rates:
-        """The rates since the last call; unknown if that was long ago. Raises TrunklineError."""
+        """The rates since the counters were last read; empty if that was too long ago. Raises TrunklineError."""
         with self._lock:
-            age = time.monotonic() - self._at
+            age = time.monotonic() - self._counters_read_at
             if age >= RATES_LIFETIME:
                 counters = self._client.traffic()
-                self._rates = rates(self._last, counters) if self._last and age < MAX_COUNTER_AGE else Rates()
-                self._last = counters
-                self._at = time.monotonic()
+                self._rates = (
+                    rates(self._last_counters, counters) if self._last_counters and age < MAX_COUNTER_AGE else Rates()
+                )
+                self._last_counters = counters
+                self._counters_read_at = time.monotonic()
             return self._rates
 
 
@@ -166,7 +171,7 @@ class Meter:
 class Rates:
     """Queries per second: of the node, of each access domain by name and type, and of each line.
 
-    `all` is None until the counters were read twice.
+    `all` is the rate of the whole node. It is None until the counters have been read twice.
     """
 
     all: float | None = None
@@ -181,13 +186,14 @@ def rates(before: Traffic, after: Traffic) -> Rates:
         return Rates()
 
     def rate(old_count: float, new_count: float) -> float:
-        return (new_count - old_count if new_count >= old_count else new_count) / seconds
+        new_queries = new_count - old_count if new_count >= old_count else new_count
+        return new_queries / seconds
 
-    old = _domain_queries(before)
+    old_counts = _domain_queries(before)
     return Rates(
-        rate(before.queries, after.queries),
-        {key: rate(old.get(key, 0), count) for key, count in _domain_queries(after).items()},
-        {line: rate(before.lines.get(line, 0), count) for line, count in after.lines.items()},
+        all=rate(before.queries, after.queries),
+        domains={key: rate(old_counts.get(key, 0), count) for key, count in _domain_queries(after).items()},
+        lines={line: rate(before.lines.get(line, 0), count) for line, count in after.lines.items()},
     )
 
 
@@ -197,7 +203,7 @@ def _domain_queries(counters: Traffic) -> dict[tuple[str, str], int]:
 
 @dataclass(frozen=True, slots=True, eq=False)
 class RecentActivity:
-    """The latest changes of answers, in groups, and the latest writes, both with the newest first.
+    """The latest changes of answers (`switches`, grouped by their moment) and the latest writes, each newest first.
 
     Instances are compared by identity, so that results computed from them can be cached.
     """
@@ -207,12 +213,13 @@ class RecentActivity:
 
 
 class RecentActivityReader:
-    """`read` can be called from any thread."""
+    """Reads the latest entries of the node's logs. `read` can be called from any thread."""
 
     def __init__(self, client: Client) -> None:
         self._client = client
         self._lock = Lock()
-        self._seen = -1.0
+        self._switches_read_for = -1.0
+        """The `read_at` of the state whose changes of answers have been read completely; -1 if there is none."""
         self._revision = -1
         self._recent = RecentActivity()
 
@@ -223,17 +230,18 @@ class RecentActivityReader:
         Raises TrunklineError.
         """
         with self._lock:
-            is_logged = time.time() - read_at >= LOG_DELAY
-            if self._revision >= 0 and not is_logged:
+            is_log_complete = time.time() - read_at >= LOG_DELAY
+            has_earlier_result = self._revision >= 0
+            if has_earlier_result and not is_log_complete:
                 return self._recent
             switches = self._recent.switches
             writes = self._recent.writes
             if revision != self._revision:
                 writes = tuple(self._client.history(limit=MAX_ENTRIES, changes=MAX_CHANGES))
-            if read_at != self._seen:
+            if read_at != self._switches_read_for:
                 switches = tuple(self._client.log(LoggedMoment, limit=MAX_ENTRIES))
             self._revision = revision
-            self._seen = read_at if is_logged else -1.0
+            self._switches_read_for = read_at if is_log_complete else -1.0
             if (switches, writes) != (self._recent.switches, self._recent.writes):
                 self._recent = RecentActivity(switches, writes)
             return self._recent

@@ -15,7 +15,7 @@ from typing import NamedTuple
 from nicegui import ui
 
 from trunkline.console.console_state import STATUS_TYPES, ConsoleState, ObjectStatus, row_key
-from trunkline.console.content_policy import allowed
+from trunkline.console.content_policy import with_nonce
 from trunkline.console.diagnostics.query_form import page_url
 from trunkline.console.i18n import CHINESE, Translator
 from trunkline.console.page import Page
@@ -123,7 +123,7 @@ def add_search_dialog(t: Translator) -> None:
     none = html_tag("p", {"class": "none quiet", "role": "status", "hidden": "hidden"}, t("Nothing matches."))
     dialog = {"id": "search", "aria-label": t("Search everything")}
     ui.add_body_html(html_tag("dialog", dialog, html_tag("input", field), html_tag("div", results), none))
-    ui.add_body_html(allowed(SCRIPT % PATH))
+    ui.add_body_html(with_nonce(SCRIPT % PATH))
 
 
 def draw_results(results: Sequence[Result]) -> Markup:

@@ -18,7 +18,7 @@ from trunkline.console.parts.formatting import shorten_list
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, join_markup
 from trunkline.console.parts.state import DOWN, DOWN_FOR_SOME, state_of
 from trunkline.console.parts.widgets import Text, named, title_row
-from trunkline.console.traffic import present_markup
+from trunkline.console.traffic import current_rate_markup
 from trunkline.errors import TrunklineError
 from trunkline.results.logs import LoggedStatus, LoggedSwitch
 from trunkline.results.series import DEFAULT_RANGE, RANGES, Day, Series, SeriesKind
@@ -28,10 +28,10 @@ REFRESH_INTERVAL = 60.0
 """Seconds between two updates of a chart. The node adds new values once a minute."""
 
 LOADS_INTERVAL = 10.0
-"""Seconds between two updates of the present queries of an address or a pool."""
+"""Seconds between two updates of the current query rate of an address or a pool."""
 
 MAX_CURVES = 6
-"""The maximum number of curves in a chart. With more lines, the last curve is the sum of the smaller ones."""
+"""The maximum number of curves in a chart. If there are more client lines, the last curve sums up the smaller ones."""
 
 MAX_SERIES = 100
 """The maximum number of lines that are read for a chart."""
@@ -40,13 +40,14 @@ MAX_EVENTS = 200
 """The maximum number of log entries that are read for a chart."""
 
 COUNTING_TOLERANCE = 0.02
-"""The share by which an access domain's total may exceed the sum of its lines, as they are not read at one instant."""
+"""The share by which an access domain's total may exceed the sum of its lines before the difference is shown. Small
+differences are normal, because the counters are not read at the same instant."""
 
 
 class RangedChart:
     """A chart with buttons for its time range. The buttons are drawn into `head`, the chart into the current element.
 
-    `read` returns the chart of a range, or empty markup if there is no data.
+    `read` takes the code of a range (one of RANGES). It returns the chart, or empty markup if there is no data.
     """
 
     def __init__(self, ctx: PageContext, head: ui.element, read: Callable[[str], Markup], empty_text: str = "") -> None:
@@ -62,19 +63,19 @@ class RangedChart:
             }
         self._chart = chart_element(t)
         empty_text = empty_text or t("No queries in this time range. The chart is updated every minute.")
-        self._nothing = Text("p", empty_text, "quiet").set_visibility(False)
+        self._empty_note = Text("p", empty_text, "quiet").set_visibility(False)
         self._mark_range()
         ctx.run_every(REFRESH_INTERVAL, self.update)
 
     async def update(self) -> None:
         """Reads the chart again."""
-        wanted = self._range
+        requested_range = self._range
         try:
-            chart = await self._ctx.call(self._read, wanted)
+            chart = await self._ctx.call(self._read, requested_range)
         except TrunklineError:  # the frame reports that the node does not respond
             return
-        if wanted == self._range:
-            self._nothing.set_visibility(not chart)
+        if requested_range == self._range:  # otherwise the user has chosen another range meanwhile
+            self._empty_note.set_visibility(not chart)
             self._chart.set_visibility(bool(chart)).show(chart)
 
     async def _choose(self, code: str) -> None:
@@ -88,7 +89,7 @@ class RangedChart:
 
 
 async def draw_queries_by_line(ctx: PageContext) -> None:
-    """A panel for the page Home. It is complete when this returns, so that nothing below it moves later."""
+    """Draws a panel for the page Home. Returns only when the chart is drawn, so that nothing below it moves later."""
     with ui.element("section").classes("panel"):
         chart = RangedChart(ctx, title_row(ctx.t("Queries by line")), partial(queries_by_line, ctx.client, ctx.t))
         note = ctx.t("Queries count as Default unless their access domain has the client's line.")
@@ -97,7 +98,7 @@ async def draw_queries_by_line(ctx: PageContext) -> None:
 
 
 def draw_queries_of(ctx: PageContext, key: str) -> None:
-    """A panel for the access domain NAME/TYPE. It reads its data when it is opened."""
+    """Draws a panel for the access domain with the key NAME/TYPE. The panel reads its data when the user opens it."""
     with ui.expansion(ctx.t("Queries by line"), icon="show_chart").classes("panel chart-panel") as expansion:
         body = ui.element("div")
 
@@ -110,7 +111,7 @@ def draw_queries_of(ctx: PageContext, key: str) -> None:
 
 
 def draw_traffic(session: DraftSession, id: DocumentId) -> None:
-    """The queries that an address or a pool gets, now and over time."""
+    """Draws the query rate of an address or a pool, both over time and now."""
     ctx = session.ctx
     t = session.ctx.t
     RangedChart(ctx, _heading(t("Traffic")), partial(queries_to, ctx.client, t, id))
@@ -118,7 +119,7 @@ def draw_traffic(session: DraftSession, id: DocumentId) -> None:
 
 
 def draw_present_traffic(ctx: PageContext, id: DocumentId) -> None:
-    """The queries that an address gets now, or a pool and its addresses."""
+    """Draws the current query rate of an address, or of a pool and its addresses."""
     element = MarkupElement("div")
     kind, name = id
     addresses = [name] if kind == "address" else []
@@ -126,18 +127,18 @@ def draw_present_traffic(ctx: PageContext, id: DocumentId) -> None:
 
     async def update() -> None:
         loads = await ctx.call(ctx.client.loads, addresses, pools)
-        element.show(present_markup(ctx.t, loads))
+        element.show(current_rate_markup(ctx.t, loads))
 
     ctx.run_every(LOADS_INTERVAL, update)
 
 
 def draw_uptime(session: DraftSession, id: DocumentId) -> None:
-    """Latency and uptime of an address, of all monitors and locations together."""
+    """Draws the latency and the uptime of an address, combined over all monitors and locations."""
     ctx = session.ctx
     t = session.ctx.t
     _, address = id
     read = partial(checks_of, ctx.client, t, address)
-    RangedChart(ctx, _heading(t("Latency and uptime")), read, t("No checks were counted yet."))
+    RangedChart(ctx, _heading(t("Latency and uptime")), read, empty_text=t("No checks were counted yet."))
 
 
 def _heading(title: str) -> ui.element:
@@ -151,13 +152,20 @@ def per_second(t: Translator, rate: float) -> str:
     return t("{rate}/s", rate=rate_text(rate))
 
 
+def _in_milliseconds(t: Translator, value: float) -> str:
+    return t("{value} ms", value=rate_text(value))
+
+
 def _chart(t: Translator, day: Day, curves: Sequence[Curve], marks: Sequence[Mark]) -> Markup:
     """A chart of query rates; empty markup if there are no curves."""
     return time_chart(t, day, curves, marks, partial(per_second, t)) if curves else Markup()
 
 
 def queries_by_line(client: Client, t: Translator, within: str) -> Markup:
-    """The chart of all queries by line, with the servers that went down. Raises TrunklineError."""
+    """The chart of all queries by line, with a mark for each address that went down. Raises TrunklineError.
+
+    `within` is the time range, one of RANGES.
+    """
     day = client.series([SeriesKind.LINE_QUERIES], limit=MAX_SERIES, within=within)
     log = client.log(LoggedStatus, kind="address", since=day.start, limit=MAX_EVENTS)
     return _chart(t, day, line_curves(day.series, t), failures(log, t))
@@ -175,46 +183,50 @@ def queries_to(client: Client, t: Translator, id: DocumentId, within: str) -> Ma
     """The chart of the queries that an address or a pool gets. Raises TrunklineError."""
     kind, name = id
     day = client.series([f"{kind}_queries"], [name], within=within)
-    return _chart(t, day, [Curve(series.key, series.values) for series in day.series], [])
+    return _chart(t, day, [Curve(series.key, series.values) for series in day.series], marks=[])
 
 
 def checks_of(client: Client, t: Translator, address: str, within: str) -> Markup:
     """The chart of an address's latency, and the strip of its uptime. Raises TrunklineError."""
     day = client.series([SeriesKind.ADDRESS_LATENCY, SeriesKind.ADDRESS_UPTIME], [address], within=within)
-    values = {series.kind: series.values for series in day.series}
-    latency = [None if seconds is None else 1000 * seconds for seconds in values.get(SeriesKind.ADDRESS_LATENCY, ())]
+    values_by_kind = {series.kind: series.values for series in day.series}
+    latency_seconds = values_by_kind.get(SeriesKind.ADDRESS_LATENCY, ())
+    latency = [None if seconds is None else 1000 * seconds for seconds in latency_seconds]
     parts = []
     if any(value is not None for value in latency):
         curve = Curve(t("Latency"), latency)
-        parts.append(time_chart(t, day, [curve], [], lambda value: t("{value} ms", value=rate_text(value))))
-    if uptime := values.get(SeriesKind.ADDRESS_UPTIME):
+        parts.append(time_chart(t, day, [curve], marks=[], with_unit=partial(_in_milliseconds, t)))
+    if uptime := values_by_kind.get(SeriesKind.ADDRESS_UPTIME):
         parts += uptime_strip(t, day, uptime)
     return join_markup(*parts)
 
 
 def line_curves(all_series: Sequence[Series], t: Translator) -> list[Curve]:
-    """The largest lines that had queries, and the sum of the others."""
-    used = [(series.key.rpartition("/")[2], series.values) for series in all_series if any(series.values)]
-    largest = used if len(used) <= MAX_CURVES else used[: MAX_CURVES - 1]
-    curves = [Curve(t.line(line), values, line_color(line)) for line, values in largest]
-    if others := [values for _, values in used[len(largest) :]]:
-        curves.append(Curve(t("{count} other lines", count=len(others)), _sums(others), "var(--other-lines)"))
+    """A curve for each of the busiest lines, and one for the sum of the other lines that had queries."""
+    # The code of the line is the last part of a series' key.
+    active_lines = [(series.key.rpartition("/")[2], series.values) for series in all_series if any(series.values)]
+    busiest_lines = active_lines if len(active_lines) <= MAX_CURVES else active_lines[: MAX_CURVES - 1]
+    other_lines = active_lines[len(busiest_lines) :]
+    curves = [Curve(t.line(line), values, line_color(line)) for line, values in busiest_lines]
+    if other_lines:
+        sums = _sums([values for _, values in other_lines])
+        curves.append(Curve(t("{count} other lines", count=len(other_lines)), sums, "var(--other-lines)"))
     return curves
 
 
 def name_curves(all_series: Sequence[Series], t: Translator) -> list[Curve]:
-    """The curves of one access domain's lines, and one for the rest of its total.
+    """The curves of one access domain: one for each line, and one for the queries whose line was not recorded.
 
-    There can be a rest because the node keeps only the busiest lines.
+    There can be such queries because the node records only the busiest lines.
     """
     lines = [series for series in all_series if series.kind is SeriesKind.ACCESS_DOMAIN_LINE_QUERIES]
     totals = [series.values for series in all_series if series.kind is SeriesKind.ACCESS_DOMAIN_QUERIES]
     curves = line_curves(lines, t)
     for total in totals:
         recorded = _sums([curve.values for curve in curves]) if curves else [None] * len(total)
-        rest = [_unrecorded(whole, part or 0.0) for whole, part in zip(total, recorded, strict=True)]
-        if any(rest):
-            curves.append(Curve(t("Line not recorded"), rest, "var(--no-line)"))
+        unrecorded = [_unrecorded(whole, part or 0.0) for whole, part in zip(total, recorded, strict=True)]
+        if any(unrecorded):
+            curves.append(Curve(t("Line not recorded"), unrecorded, "var(--no-line)"))
     return curves
 
 
@@ -229,13 +241,13 @@ def _sums(curves: Sequence[Values]) -> Values:
     """The sum for each step; None for a step in which no curve has a value."""
     sums: list[float | None] = []
     for values in zip(*curves, strict=True):
-        known = [value for value in values if value is not None]
-        sums.append(sum(known) if known else None)
+        numbers = [value for value in values if value is not None]
+        sums.append(sum(numbers) if numbers else None)
     return sums
 
 
 def failures(log: Iterable[LoggedStatus], t: Translator) -> list[Mark]:
-    """The addresses that went down by themselves, for all lines or some."""
+    """A mark for each address that went down, for all lines or for some. Disabled addresses get no mark."""
     texts = {DOWN: "{name} down: {why}", DOWN_FOR_SOME: "{name} partly down: {why}"}
     marks = []
     for entry in log:
@@ -254,24 +266,25 @@ def changes(log: Iterable[LoggedSwitch], t: Translator) -> list[Mark]:
 
 
 def uptime_strip(t: Translator, day: Day, uptime: Values) -> tuple[Markup, ...]:
-    """The share of checks after which the address was up, and a coloured strip for the time of the chart above."""
-    known = [value for value in uptime if value is not None]
-    share = 100 * sum(known) / len(known) if known else 0.0
-    if any(value < 1 for value in known):
+    """A coloured strip of the uptime along the time axis of the chart above it, and a sentence with the share of checks
+    after which the address was up."""
+    measured_values = [value for value in uptime if value is not None]
+    share = 100 * sum(measured_values) / len(measured_values) if measured_values else 0.0
+    if any(value < 1 for value in measured_values):
         share = min(share, 99.99)  # rounding must not hide an outage
     axis = Axis.of(day, [Curve("", uptime)])
-    states = map(_state, uptime[-axis.steps :])
+    states = map(_strip_state, uptime[-axis.steps :])
     parts = [strip_part(state, len(list(steps))) for state, steps in groupby(states)]
     text = t("Up after {share} % of the checks", share=f"{share:.2f}".rstrip("0").rstrip("."))
     return html_tag("div", {"class": "strip", "aria-hidden": "true"}, *parts), html_tag("p", {}, text)
 
 
 def strip_part(state: str, length: float) -> Markup:
-    """A period in a coloured strip."""
+    """One period of a coloured strip. `length` sets its width in proportion to the other periods."""
     return html_tag("span", {"class": f"strip-{state}", "style": f"flex-grow: {length:.3f}"})
 
 
-def _state(uptime: float | None) -> str:
+def _strip_state(uptime: float | None) -> str:
     if uptime is None:
         return "none"
     if uptime >= 1:

@@ -21,15 +21,15 @@ from trunkline.documents.settings import Settings
 from trunkline.errors import NotFound, TrunklineError
 
 OMITTED_FIELDS = ("name", "remark", "rate_limit")
-"""Fields that are not in the form. `floods` has the same values as `rate_limit`."""
+"""Fields that are not in the form. `rate_limit` is left out because the field `floods` has the same values."""
 
 
 async def draw_server_options(ctx: PageContext) -> None:
-    """Everyone can read the settings; only admins can change them."""
+    """Draws the form. Every user can read the settings; only admins can change them."""
     try:
         fetched = await ctx.call(ctx.client.get, "settings", "global")
     except NotFound:
-        fetched = Fetched({}, 0)
+        fetched = Fetched(body={}, revision=0)  # the settings were never saved, so all of them have their defaults
     except TrunklineError as error:
         Text("p", ctx.t.refusal(error), "refused")
         return
@@ -43,7 +43,8 @@ async def draw_server_options(ctx: PageContext) -> None:
         return
 
     async def apply() -> None:
-        body = body_of(form.values(), stored_document(Settings, fetched.body).remark)
+        remark = stored_document(Settings, fetched.body).remark
+        body = body_of(form.values(), remark)
         if await form.fields.attempt(review_and_save(ctx, "settings", body, fetched.revision)):
             leave_page()
 
@@ -60,12 +61,14 @@ class _Form:
         self._t = ctx.t
         self.fields = Fields(ctx.t)
         self._readers: dict[str, Callable[[], Json]] = {}
+        """Path of a field → function that returns the value of its input."""
         schemas = setting_fields()
-        for group, paths in groupby(sorted(schemas, key=_position), key=_panel):
+        for group, paths in groupby(sorted(schemas, key=_position), key=_panel_key):
             with panel(self._t(GROUPS.get(group, group))), ui.element("div").classes("settings-form"):
                 for path in paths:
                     schema = schemas[path]
-                    self._draw(path, schema, value_at(body, path, schema.default)).set_enabled(may_write)
+                    value = value_at(body, path, schema.default)
+                    self._draw(path, schema, value).set_enabled(may_write)
 
     def values(self) -> dict[str, Json]:
         """Path → value of all fields."""
@@ -75,7 +78,8 @@ class _Form:
         """Draws the input for a field. A field without a label is shown by its name."""
         t = self._t
         default = input_text(schema.default)
-        label = t(LABELS[path]) if path in LABELS else field_label(t, path.rpartition(".")[2])
+        _, _, field_name = path.rpartition(".")
+        label = t(LABELS[path]) if path in LABELS else field_label(t, field_name)
         hint = t(schema.description)
         if schema.type in ("integer", "number") and default:
             hint = t("{hint}; default: {value}", hint=hint, value=default)
@@ -85,7 +89,8 @@ class _Form:
             self._readers[path] = lambda: select.value
             return self.fields.add(path, select, hint)
         draw = self.fields.lines if schema.type == "array" else self.fields.text
-        text_input = draw(path, label, value=input_text(value) if value != schema.default else "", hint=hint)
+        text = input_text(value) if value != schema.default else ""  # the placeholder shows the default
+        text_input = draw(path, label, value=text, hint=hint)
         text_input.props("stack-label").props["placeholder"] = default
         self._readers[path] = lambda: parse_value(schema, text_input.value or "")
         return text_input
@@ -107,12 +112,16 @@ class _Form:
 
 
 def _position(path: str) -> int:
-    """The form has the order of LABELS; fields without a label come last."""
+    """The sort key of a field. The form lists fields in the order of LABELS, and fields without a label last."""
     return list(LABELS).index(path) if path in LABELS else len(LABELS)
 
 
-def _panel(path: str) -> str:
-    """The key in GROUPS of a field's panel: usually the field's section, which is empty for top-level fields."""
+def _panel_key(path: str) -> str:
+    """The key in GROUPS of the panel that shows a field.
+
+    The key is the field's section: "dns" for "dns.nsid", and "" for a top-level field. A field that has a panel of its
+    own is its own key.
+    """
     return path if path in GROUPS else path.rpartition(".")[0]
 
 
@@ -137,7 +146,10 @@ def value_at(body: Json, path: str, default: Json) -> Json:
 
 
 def body_of(values: Mapping[str, Json], remark: str) -> dict[str, Json]:
-    """The document with these values (path → value), and with the remark, which is not in the form."""
+    """The body of the settings with these values (path → value), without the values that equal their default.
+
+    The form has no input for the remark, so the caller passes the stored one.
+    """
     body: dict[str, Json] = {"name": "global", "remark": remark}
     for path, schema in setting_fields().items():
         if values[path] != schema.default:

@@ -14,59 +14,62 @@ MAX_ROWS = 12
 
 
 def draw_changed_loads(t: Translator, loads: Loads) -> None:
-    """The part of a preview that says where queries move; nothing if none do."""
+    """Draws the part of a preview that says where queries move. Draws nothing if no queries move."""
     if loads.addresses or loads.pools:
         Text("h3", t("Traffic that moves"))
         MarkupElement("div", loads_markup(t, loads))
 
 
-def present_markup(t: Translator, loads: Loads) -> Markup:
-    """The queries of one address, or of a pool and its addresses."""
+def current_rate_markup(t: Translator, loads: Loads) -> Markup:
+    """The current query rate of one address, or of a pool and its addresses."""
     if loads.pools:
         return loads_markup(t, loads, t("Addresses include their queries from other pools"))
     (load,) = loads.addresses
     rate = html_tag("b", {"class": "load-rates"}, t("{rate} queries/s", rate=rate_text(load.now)))
-    return join_markup(*_warnings(t, loads), html_tag("p", {}, rate, " ", _used(t, load)), _notes(t, loads))
+    return join_markup(*_warnings(t, loads), html_tag("p", {}, rate, " ", _capacity_used(t, load)), _notes(t, loads))
 
 
 def rate_markup(t: Translator, load: Load) -> Markup:
     """The query rate and the used capacity, for a cell of a list."""
-    return span(join_markup(span(rate_text(load.now), "load-rates"), " ", _used(t, load)), _level(load))
+    return span(join_markup(span(rate_text(load.now), "load-rates"), " ", _capacity_used(t, load)), _level_class(load))
 
 
 def loads_markup(t: Translator, loads: Loads, *notes: str) -> Markup:
-    """Warnings, a table with bars, and what the numbers cover."""
+    """The warnings about overload, a table with a bar for each address and pool, and notes on what was counted."""
     rows = [(t("Address"), load) for load in loads.addresses[:MAX_ROWS]]
     rows += [(t("Pool"), load) for load in loads.pools[:MAX_ROWS]]
     highest_rate = max((max(load.now, load.rate) for _, load in rows), default=0.0) or 1.0
     titles = html_tag("th", {"scope": "col"}, t("Name")), html_tag("th", {"scope": "col"}, t("Queries/s"))
     body = html_tag("tbody", {}, *(_row(t, kind, load, highest_rate) for kind, load in rows))
     table = html_tag("table", {"class": "plain loads"}, html_tag("thead", {}, html_tag("tr", {}, *titles)), body)
-    rest = len(loads.addresses) + len(loads.pools) - len(rows)
-    more = [t("… and {count} more", count=rest)] if rest else []
+    left_out = len(loads.addresses) + len(loads.pools) - len(rows)
+    more = [t("… and {count} more", count=left_out)] if left_out else []
     return join_markup(*_warnings(t, loads), table, _notes(t, loads, *more, *notes))
 
 
-def _notes(t: Translator, loads: Loads, *first: str) -> Markup:
-    return html_tag("p", {"class": "quiet loads-note"}, " · ".join([*first, *map(t.reason, loads.notes)]))
+def _notes(t: Translator, loads: Loads, *leading_notes: str) -> Markup:
+    return html_tag("p", {"class": "quiet loads-note"}, " · ".join([*leading_notes, *map(t.reason, loads.notes)]))
 
 
-def _used(t: Translator, load: Load) -> Markup:
+def _capacity_used(t: Translator, load: Load) -> Markup:
     return span(t("{percent} % of capacity", percent=round(100 * load.used)) if load.capacity else "", "load-used")
 
 
 def _warnings(t: Translator, loads: Loads) -> Iterator[Markup]:
     for load in loads.addresses[:MAX_ROWS]:
         if load.warning:
-            yield html_tag("p", {"class": f"warned {_level(load)}"}, icon("warning"), span(t.reason(load.warning)))
+            yield html_tag(
+                "p", {"class": f"warned {_level_class(load)}"}, icon("warning"), span(t.reason(load.warning))
+            )
 
 
 def _row(t: Translator, kind: str, load: Load, highest_rate: float) -> Markup:
+    # `load.now` is the current rate. `load.then` is the rate after the change or failure, or None if there is none.
     present_rate = "" if load.then is None else f"{rate_text(load.now)} → "
     rates = span(join_markup(present_rate, html_tag("b", {}, rate_text(load.rate))), "load-rates")
     name = html_tag("th", {"scope": "row"}, load.name, " ", span(kind, "quiet"))
-    cell = html_tag("td", {}, rates, " ", _used(t, load), _bar(load, highest_rate))
-    return html_tag("tr", {"class": _level(load)}, name, cell)
+    cell = html_tag("td", {}, rates, " ", _capacity_used(t, load), _bar(load, highest_rate))
+    return html_tag("tr", {"class": _level_class(load)}, name, cell)
 
 
 def _bar(load: Load, highest_rate: float) -> Markup:
@@ -81,7 +84,8 @@ def _bar(load: Load, highest_rate: float) -> Markup:
     return html_tag("div", {"class": "load-bar"}, *parts)
 
 
-def _level(load: Load) -> str:
+def _level_class(load: Load) -> str:
+    """The CSS class for a load above its capacity, or for a load with a warning; empty for a normal load."""
     if load.used > 1:
         return "load-over"
     return "load-high" if load.warning else ""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from nicegui import ui
 
-SCRIPT = """<script>
+CONFIRM_LEAVING_SCRIPT = """<script>
   (() => {
     const forms = ".filled-in, .dialog:not(.plan, .kept), .settings-form, tr.editing", changed = new Set();
     addEventListener("input", (event) => event.target.closest(forms) && changed.add(event.target), true);
@@ -18,11 +18,12 @@ SCRIPT = """<script>
     window.forgetInput = () => changed.clear();
   })();
 </script>"""
-"""Asks before the user leaves a page with unsaved input.
+"""Asks for confirmation before the user leaves a page with unsaved input.
 
-Forms that were closed are no longer connected to the page. The options of a select are outside its form."""
+Input in a form that was closed does not count, because its elements are no longer part of the page (`isConnected`).
+Clicks on options need a listener of their own, because the options of a select are drawn outside its form."""
 
-LOST_INPUT = """<script>
+RESEND_INPUT_SCRIPT = """<script>
   addEventListener("DOMContentLoaded", () => {
     const unconfirmed = new Map(), emit = socket.emit;
     const isValue = ({id, listener_id}) =>
@@ -43,13 +44,13 @@ for a typed name would never be enabled.
 Only new values of fields are sent again, because repeating a value is harmless and repeating a click is not. The values
 are queued as soon as the connection ends, so they arrive before all later clicks."""
 
-FORGET = "forgetInput();"
+FORGET_INPUT_SCRIPT = "forgetInput();"
 """JavaScript that lets the page be left without the prompt about unsaved input."""
 
 
 def leave_page(path: str | None = None) -> None:
     """Goes to another page, or reloads this one, without the prompt: the input was saved, or discarded on purpose."""
-    ui.run_javascript(FORGET)
+    ui.run_javascript(FORGET_INPUT_SCRIPT)
     if path is None:
         ui.navigate.reload()
     else:

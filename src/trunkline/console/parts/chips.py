@@ -12,7 +12,10 @@ from trunkline.console.parts.data_table import Rows
 
 
 class Chips:
-    """Removable chips. Each value keeps its element, because the framework ignores a click on a replaced element."""
+    """A list of removable chips.
+
+    A value keeps its element across updates, because the framework ignores a click on an element that was replaced.
+    """
 
     def __init__(self, t: Translator, label_of: Callable[[str], str], remove: Callable[[str], None]) -> None:
         self._t = t

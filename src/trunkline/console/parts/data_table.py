@@ -1,4 +1,4 @@
-"""Tables and lists whose rows are updated in place, and pages for long ones."""
+"""Tables and lists whose rows are updated in place, and pagination for long lists."""
 
 from __future__ import annotations
 
@@ -22,11 +22,11 @@ R = TypeVar("R")
 T = TypeVar("T")
 
 ROWS_PER_PAGE = 25
-"""Rows per page."""
+"""How many rows a page of a list has by default."""
 
 
 class Rows(Generic[K, R]):
-    """The rows in an element. `empty_text` is shown if there are no rows.
+    """Keeps the rows in the element `parent` up to date. `empty_text` is shown if there are no rows.
 
     `draw` creates the row for a key. If the row can change, `draw` returns a function that fills it. As long as its key
     is shown, a row keeps its element, so whatever the user has expanded in it stays open.
@@ -42,6 +42,7 @@ class Rows(Generic[K, R]):
         self.current: Mapping[K, R] = {}
         self._empty_note = Text("p", empty_text, "quiet").set_visibility(False) if empty_text else None
         self._shown: dict[K, tuple[ui.element, Callable[[R], object] | None]] = {}
+        """Key → the row's element, and the function that fills the row."""
 
     def show(self, rows: Mapping[K, R]) -> None:
         """Shows these rows in this order."""
@@ -55,7 +56,8 @@ class Rows(Generic[K, R]):
         with self._parent:
             for key in new_keys:
                 fill = self._draw(key)
-                self._shown[key] = self._parent.default_slot.children[-1], fill
+                element = self._parent.default_slot.children[-1]  # the one that `draw` has just added
+                self._shown[key] = element, fill
         if list(rows) != list(self._shown):
             self._shown = {key: self._shown[key] for key in rows}
             for index, (element, _) in enumerate(self._shown.values()):
@@ -75,7 +77,7 @@ def draw_table(
     """
     region = ui.element("div").classes("scroll")
     if name:
-        named(region, name).props("tabindex=0 role=region")  # scrolls by keyboard too
+        named(region, name).props("tabindex=0 role=region")  # so that the keyboard can scroll it too
     with region, ui.element("table").classes(f"plain {classes}"):
         if caption:
             Text("caption", caption)
@@ -84,7 +86,10 @@ def draw_table(
 
 
 def draw_titles(titles: Sequence[str], numbers: Sequence[str] = ()) -> None:
-    """Draws the head of a table. Columns of buttons have an empty title. Phones show the titles in each row."""
+    """Draws the head of a table. Columns of buttons have an empty title.
+
+    Phones show no head, but repeat the titles in each row. For that, the titles are also stored as CSS variables.
+    """
     table = ui.context.slot.parent.classes("many-columns" if len(titles) > 3 else "")
     for number, title in enumerate(titles, start=1):
         if title:
@@ -98,17 +103,19 @@ def draw_titles(titles: Sequence[str], numbers: Sequence[str] = ()) -> None:
 
 
 class Cell(NamedTuple):
-    """The text or markup of a cell, and its classes. The tag `th` is for the title of a row. `title` is the title of
-    the column, for phones, which do not show the head of the table."""
+    """A cell of a table."""
 
     text: str
+    """Plain text or markup."""
     classes: str = ""
     tag: str = "td"
+    """`th` for the cell that is the title of its row."""
     title: str = ""
+    """The title of the cell's column. Phones show it in the row, because they do not show the head of the table."""
 
 
 def draw_row(*cells: str | Cell) -> ui.element:
-    """Draws a row of a table. Returns the element for further cells."""
+    """Draws a row of a table. Returns the row's element, to which the caller can add further cells."""
     with ui.element("tr") as row:
         for cell in cells:
             _draw_cell(cell)
@@ -139,18 +146,18 @@ class TableRows(Rows[K, R]):
     ) -> None:
         super().__init__(body, self._draw_row, empty_text)
         self._cells = cells
-        self._draw_others = draw
+        self._draw_remaining_cells = draw
 
     def _draw_row(self, key: K) -> Callable[[R], object]:
         with ui.element("tr"):
             elements = [_draw_cell(cell) for cell in self._cells(self.current[key])]
-            fill_others = self._draw_others(key)
+            fill_remaining_cells = self._draw_remaining_cells(key)
 
         def fill(row: R) -> None:
             for element, cell in zip(elements, self._cells(row), strict=True):
                 element.show(cell.text if isinstance(cell, Cell) else cell)
-            if fill_others:
-                fill_others(row)
+            if fill_remaining_cells:
+                fill_remaining_cells(row)
 
         return fill
 
@@ -165,7 +172,7 @@ class DataTable(TableRows[str, R]):
         empty_text: str,
         draw: Callable[[str], Callable[[R], object] | None],
     ) -> None:
-        scroll = ui.element("div").classes("scroll").props("tabindex=0")  # scrolls by keyboard too
+        scroll = ui.element("div").classes("scroll").props("tabindex=0")  # so that the keyboard can scroll it too
         with scroll, ui.element("table").classes("plain listed") as self._table:
             draw_titles(titles)
             body = ui.element("tbody")
@@ -178,13 +185,15 @@ class DataTable(TableRows[str, R]):
 
 
 class Pager:
-    """Buttons for the previous and next page; hidden if there is only one. `on_change` is called with each change of
-    the page."""
+    """Buttons for the previous and the next page of a list. They are hidden if the list fits on one page.
+
+    `on_change` is called when the user goes to another page. `rows` is the number of rows per page.
+    """
 
     def __init__(self, t: Translator, on_change: Callable[[], None], rows: int = ROWS_PER_PAGE) -> None:
         self._t = t
         self._on_change = on_change
-        self._rows = rows
+        self._rows_per_page = rows
         self.first = 0
         """The index of the first row of the current page."""
         with ui.element("div").classes("row pager").set_visibility(False) as self._bar:
@@ -199,25 +208,25 @@ class Pager:
     def current_rows(self, rows: Sequence[T]) -> Sequence[T]:
         """The rows of the current page."""
         self.show(len(rows))
-        return rows[self.first : self.first + self._rows]
+        return rows[self.first : self.first + self._rows_per_page]
 
     def show(self, count: int) -> None:
         """Shows the position in a list of `count` rows. If the current page is past the end, goes to the last page."""
         while self.first and self.first >= count:
-            self.first -= self._rows
-        last = min(count, self.first + self._rows)
-        self._bar.set_visibility(count > self._rows)
+            self.first -= self._rows_per_page
+        last = min(count, self.first + self._rows_per_page)
+        self._bar.set_visibility(count > self._rows_per_page)
         self._position.set_text(self._t("{first}–{last} of {count}", first=self.first + 1, last=last, count=count))
         self._previous.set_enabled(self.first > 0)
         self._next.set_enabled(last < count)
 
     def _change_page(self, pages: int) -> None:
-        self.first = max(0, self.first + pages * self._rows)
+        self.first = max(0, self.first + pages * self._rows_per_page)
         self._on_change()
 
 
 class ListPager(Generic[T]):
-    """Pages of a list that is known as a whole. `draw` is called with the rows of the current page."""
+    """Paginates a list that is completely in memory. `draw` is called with the rows of the current page."""
 
     def __init__(self, t: Translator, draw: Callable[[Sequence[T]], None], rows: int = ROWS_PER_PAGE) -> None:
         self.all: Sequence[T] = ()
@@ -233,16 +242,16 @@ class ListPager(Generic[T]):
 
 
 class StatusPager(RefreshTask, Generic[T]):
-    """Reads the current page of the status list with rows of the type `shape`, and calls `show` with it.
+    """Reads the current page of a status list from the node, and calls `show` with it.
 
-    `filters` returns the filters for the API. With `is_shared`, all open pages share one read for each state of the
-    node. Without it, every request reads from the node again.
+    `row_type` selects the list, and `filters` returns the filters for the API. With `is_shared`, the list is read once
+    for each state of the node, and all open pages of the console share the result. Otherwise each refresh reads it.
     """
 
     def __init__(
         self,
         ctx: PageContext,
-        shape: type[T],
+        row_type: type[T],
         show: Callable[[StatusPage[T]], None],
         filters: Callable[[], Mapping[str, Json]] = dict,
         rows: int = ROWS_PER_PAGE,
@@ -252,10 +261,10 @@ class StatusPager(RefreshTask, Generic[T]):
         super().__init__(self._read)
         self._is_shared = is_shared
         self._ctx = ctx
-        self._shape = shape
+        self._row_type = row_type
         self._show = show
         self._filters = filters
-        self._rows = rows
+        self._rows_per_page = rows
         self._pager = Pager(ctx.t, self.request, rows)
 
     def restart(self) -> None:
@@ -270,8 +279,10 @@ class StatusPager(RefreshTask, Generic[T]):
             ctx = self._ctx
             query = {"skip": first, **self._filters()}
             if self._is_shared:
-                page = await ctx.statuses(self._shape, self._rows, **query)
+                page = await ctx.statuses(self._row_type, self._rows_per_page, **query)
             else:
-                page = await ctx.call(partial(ctx.client.status_page, self._shape, limit=self._rows, **query))
+                page = await ctx.call(
+                    partial(ctx.client.status_page, self._row_type, limit=self._rows_per_page, **query)
+                )
             self._pager.show(page.count)
         self._show(page)

@@ -1,4 +1,4 @@
-"""Inputs that show the node's errors, their values, and dialogs with such inputs."""
+"""Inputs that show the node's errors beside them, conversions between their texts and values, and form dialogs."""
 
 from __future__ import annotations
 
@@ -22,11 +22,11 @@ from trunkline.documents.words import items_of
 from trunkline.errors import DocumentError, TrunklineError
 
 MAX_OFFERED_NAMES = 50
-"""How many names are offered at a time. The node does the search, because the browser cannot be sent all names."""
+"""How many names a select offers at a time. The node does the search, because the browser cannot hold all names."""
 
 
 class ShowsError(Protocol):
-    """An input with a message about its content."""
+    """An input that can show an error message."""
 
     error: str | None
 
@@ -36,8 +36,10 @@ V = TypeVar("V", bound=ShowsError)
 
 
 class Fields:
-    """Inputs by their path in the document ("networks", "dns.nsid"). Errors of other fields are shown above the
-    form."""
+    """The inputs of a form, by the paths of their fields in the document ("networks", "dns.nsid").
+
+    An error of a field is shown at its input. Errors of fields without an input are shown above the form.
+    """
 
     def __init__(self, t: Translator) -> None:
         self._t = t
@@ -73,13 +75,13 @@ class Fields:
         return result
 
     def show_error(self, error: TrunklineError) -> None:
-        """Shows each problem at its field; inputs are kept."""
+        """Shows each problem of the error at its input. What the user has typed stays."""
         self.clear_errors()
         problems = error.problems if isinstance(error, DocumentError) else ()
         other_errors = [] if problems else [self._t.refusal_with_advice(error)]
         for problem in problems:
             text = self._t.problem(problem)
-            control = self._nearest(problem.field)
+            control = self._nearest_input(problem.field)
             if control is None:
                 other_errors.append(self._t.located_problem(problem))
             else:
@@ -96,8 +98,8 @@ class Fields:
             control.error = None
         self._other_errors.show()
 
-    def _nearest(self, field: str) -> ShowsError | None:
-        """The input of the field, or of the one that contains it: "networks.2" belongs to "networks"."""
+    def _nearest_input(self, field: str) -> ShowsError | None:
+        """The input of the field, or else of the nearest field that contains it: "networks" for "networks.2"."""
         while field and field not in self._fields:
             field = field.rpartition(".")[0]
         return self._fields.get(field)
@@ -105,9 +107,9 @@ class Fields:
 
 def read_number(text: str) -> int | float | str:
     """The number in an input. Other text stays text, so that the node reports the error at the right field."""
-    for kind in (int, float):
+    for number_type in (int, float):
         with suppress(ValueError):
-            return kind(text.strip())
+            return number_type(text.strip())
     return text.strip()
 
 
@@ -117,7 +119,7 @@ def read_lines(text: str) -> list[str]:
 
 
 def input_text(value: Json) -> str:
-    """A value in an input: a list with one item per line, a mapping with one `name: value` per line."""
+    """The text that an input shows for a value. A list has one item per line, a mapping one `name: value` per line."""
     if isinstance(value, Mapping):
         return "\n".join(f"{name}: {entry}" for name, entry in value.items())
     if isinstance(value, list | tuple):
@@ -128,7 +130,7 @@ def input_text(value: Json) -> str:
 
 
 class Schema(BaseModel, frozen=True):
-    """What forms use of a JSON schema."""
+    """The parts of a JSON schema that forms use."""
 
     type: str = ""
     description: str = ""
@@ -155,7 +157,8 @@ class Schema(BaseModel, frozen=True):
 def _resolved(schema: Json, definitions: Mapping[str, Json]) -> Json:
     match schema:
         case {"$ref": reference, **other_keys}:
-            return _resolved(definitions[reference.rpartition("/")[2]] | other_keys, definitions)
+            _, _, definition_name = reference.rpartition("/")  # the reference is "#/$defs/NAME"
+            return _resolved(definitions[definition_name] | other_keys, definitions)
         case {"anyOf": choices, **other_keys}:
             not_null = next(choice for choice in choices if choice != {"type": "null"})
             return _resolved(not_null | other_keys, definitions)
@@ -178,17 +181,17 @@ async def fill_in(
     """
     with titled_dialog(title, f"filled-in {classes}") as dialog:
         fields = Fields(ctx.t)
-        working = asyncio.Lock()
+        submit_lock = asyncio.Lock()
 
         async def submit() -> None:
-            if not working.locked():  # a second click has no effect meanwhile
-                async with working:
-                    result = await fields.attempt(work())
+            if not submit_lock.locked():  # a second click is ignored while the handler runs
+                async with submit_lock:
+                    result = await fields.attempt(handler())
                     if result is not None:
                         dialog.submit(result)
 
         fields.submit = submit
-        work = draw(fields)
+        handler = draw(fields)
         dialog_buttons(dialog, ctx.t("Cancel"), action, submit)
     result: T | None = await dialog_result(dialog)
     return result
@@ -210,20 +213,22 @@ ENTER_TAKES_SUGGESTION = """<script>
     best.click();
   }, true);
 </script>"""
-"""Makes Enter take the best option of a searchable select. Text with a dot must match the beginning of an option, so
-that Enter does not replace example.com with www.example.com."""
+"""Makes Enter select the option of a searchable select that best matches the typed text. If the text has a dot, it must
+match the beginning of an option, so that Enter does not replace example.com with www.example.com."""
 
 
 def search_select(ctx: PageContext, select: ui.select, kind: str) -> None:
-    """Offers the documents of a kind with the typed text in their name. The selected names stay first, so that they
-    keep their positions."""
+    """Makes `select` offer the documents of that kind whose names contain the typed text.
+
+    The selected names are always the first options, so that their positions do not change.
+    """
 
     async def update(typed: str) -> None:
         page = await ctx.statuses(STATUS_TYPES[kind], MAX_OFFERED_NAMES, order="key", contains=typed.strip())
         values = select.value if isinstance(select.value, list) else [select.value]
         selected = [value for value in values if value]
         matches = [row.name for row in page.rows]
-        options = list(dict.fromkeys([*selected, *matches]))
+        options = list(dict.fromkeys([*selected, *matches]))  # without duplicates
         if options != select.options:
             select.set_options(options)
         if typed.strip():
@@ -233,7 +238,7 @@ def search_select(ctx: PageContext, select: ui.select, kind: str) -> None:
 
 
 def _show_only(select: ui.select, names: Sequence[str]) -> None:
-    """Hides the other options. When new options arrive, NiceGUI shows all of them, whatever the user has typed."""
+    """Hides all options except `names`. When new options arrive, NiceGUI shows all of them, whatever was typed."""
     is_match = f"(option) => {json.dumps(names)}.includes(option.label)"
     script = f"if (select) select.filteredOptions = select.options.filter({is_match});"
     select.client.run_javascript(f"Vue.nextTick(() => {{ const select = getElement({select.id}); {script} }})")
@@ -242,14 +247,17 @@ def _show_only(select: ui.select, names: Sequence[str]) -> None:
 def follow_typing(
     field: ui.element, event: str, update: Callable[[str], Awaitable[None]], js_handler: str = "(text) => emit(text)"
 ) -> RefreshTask:
-    """Calls `update` with the newest text that the event has sent, one run at a time."""
+    """Calls `update` with the typed text whenever `field` emits `event`. Returns the task that makes these calls.
+
+    Calls never overlap: if the user types while a call runs, one more call follows with the newest text.
+    """
     typed = ""
 
-    def take(sent: events.GenericEventArguments) -> None:
+    def on_typed(arguments: events.GenericEventArguments) -> None:
         nonlocal typed
-        typed = str(sent.args or "")
+        typed = str(arguments.args or "")
         refresh.request()
 
     refresh = RefreshTask(lambda: update(typed))
-    field.on(event, take, js_handler=js_handler)
+    field.on(event, on_typed, js_handler=js_handler)
     return refresh

@@ -67,6 +67,7 @@ _PATHS = {**OBJECT_PATHS, "access_domain": "/domains", "zone": "/zones"}
 
 def object_path(kind: str, key: str) -> str:
     """The path of a document's page. Names are quoted, because DNS names can contain any character."""
+    # The key NAME/TYPE of an access domain becomes two parts of the path.
     parts = key.rsplit("/", 1) if kind == "access_domain" else [key]
     return "/".join([_PATHS[kind], *(quote(part, safe="") for part in parts)])
 
@@ -92,15 +93,16 @@ MAX_NAMES = 500
 def domain_list(t: Translator, names: Sequence[str], suffix: str = "", count: int = 0) -> Markup:
     """An expandable list of access domains, or a single name as text.
 
-    `suffix`, for example the line, follows the name or the count. `count` is the total if `names` has only the first.
+    `suffix`, for example the line, is appended to the single name or to the list's title. If `names` has only the first
+    names, pass the total number as `count`.
     """
     count = count or len(names)
     if count == 1:
         return span(names[0] + suffix)
     title = html_tag("summary", {}, t("{count} access domains", count=count) + suffix)
     items = [item(name) for name in names[:MAX_NAMES]]
-    if rest := count - len(items):
-        items.append(item(t("and {count} more access domains", count=rest), classes="quiet"))
+    if left_out := count - len(items):
+        items.append(item(t("and {count} more access domains", count=left_out), classes="quiet"))
     # The list can scroll, so tabindex makes it reachable by keyboard.
     return html_tag("details", {"class": "domain-list"}, title, html_tag("ul", {"tabindex": "0"}, *items))
 
@@ -110,12 +112,14 @@ ACRONYMS = ("ttl", "ip", "tls", "rcode")
 
 
 def field_label(t: Translator, name: str) -> str:
-    """The translated name of a field; "Sequence mode" for `sequence_mode` without a translation."""
+    """The translated label of a field. Without a translation, it is made from the name: "Sequence mode" for
+    `sequence_mode`."""
     translated = t(name)
     if translated != name:
         return translated
-    first, *others = (part.upper() if part in ACRONYMS else part for part in name.split("_"))
-    return " ".join((first[0].upper() + first[1:], *others))
+    first_word, *other_words = (part.upper() if part in ACRONYMS else part for part in name.split("_"))
+    capitalized = first_word[0].upper() + first_word[1:]
+    return " ".join((capitalized, *other_words))
 
 
 def line_title(t: Translator, code: str) -> str:
@@ -125,6 +129,7 @@ def line_title(t: Translator, code: str) -> str:
 
 
 LINE_FIELDS = ("carrier", "province", "country", "cloud", "search")
+"""The facts that a layer of the line table can state about a network."""
 
 
 def field_name(t: Translator, field: str) -> str:

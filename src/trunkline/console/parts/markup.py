@@ -1,7 +1,7 @@
-"""HTML for several texts in one element of the framework.
+"""Builds HTML, so that one element of the framework can hold several texts.
 
-Each element costs the server about 0.1 ms, and the browser more, so the content of a card or a table cell is sent as
-one element. Only this module creates markup, and it escapes all texts.
+Each element of the framework costs the server about 0.1 ms, and the browser more. So the whole content of a card or a
+table cell is sent as the HTML of one element. Only this module creates markup, and it escapes all texts.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from nicegui import ui
 from trunkline.reasons.direction import without_direction_marks
 
 _LIVE_TIME = re.compile(r"(<time data-[^>]*>)[^<]*")
-"""A relative time: the browser keeps its text up to date."""
+"""Matches the start tag (group 1) and the text of a relative time. The browser keeps that text up to date."""
 
 
 class Markup(str):
@@ -36,24 +36,24 @@ def item(*parts: str | Markup, classes: str = "") -> Markup:
 
 
 def icon(name: str) -> Markup:
-    """An icon, which screen readers ignore."""
+    """An icon. Screen readers ignore it."""
     attributes = {"class": "q-icon notranslate material-icons", "aria-hidden": "true", "role": "presentation"}
     return html_tag("i", attributes, name)
 
 
 def html_tag(tag: str, attributes: Mapping[str, str], *parts: str | Markup) -> Markup:
     """Any HTML element with texts and markup. Empty attributes are left out."""
-    escaped = {name: _shown(value) if name == "title" else escape(value) for name, value in attributes.items()}
+    escaped = {name: _escaped_text(value) if name == "title" else escape(value) for name, value in attributes.items()}
     attribute_text = "".join(f' {name}="{value}"' for name, value in escaped.items() if value)
     return Markup(f"<{tag}{attribute_text}>{join_markup(*parts)}</{tag}>")
 
 
 def join_markup(*parts: str | Markup) -> Markup:
     """Concatenates texts and markup."""
-    return Markup("".join(part if isinstance(part, Markup) else _shown(part) for part in parts))
+    return Markup("".join(part if isinstance(part, Markup) else _escaped_text(part) for part in parts))
 
 
-def _shown(text: str) -> str:
+def _escaped_text(text: str) -> str:
     return escape(without_direction_marks(text))
 
 
@@ -69,7 +69,7 @@ def facts(texts: Mapping[str, str], classes: str = "") -> Markup:
 
 
 class MarkupElement(ui.element):
-    """`MarkupElement("li", span(line, "line"), span(answer, "answer"))`; `show` replaces the content."""
+    """An element whose content is HTML, as in `MarkupElement("li", span(line, "line"), span(answer, "answer"))`."""
 
     def __init__(self, tag: str, *parts: str | Markup, classes: str = "") -> None:
         super().__init__(tag)
@@ -79,5 +79,10 @@ class MarkupElement(ui.element):
     def show(self, *parts: str | Markup) -> None:
         """Replaces the content, unless it is unchanged or differs only in its relative times."""
         markup = join_markup(*parts)
-        if markup != self.markup and _LIVE_TIME.sub(r"\1", markup) != _LIVE_TIME.sub(r"\1", self.markup):
-            self.markup = self.props["innerHTML"] = markup
+        if markup != self.markup and _without_live_times(markup) != _without_live_times(self.markup):
+            self.markup = markup
+            self.props["innerHTML"] = markup
+
+
+def _without_live_times(markup: Markup) -> str:
+    return _LIVE_TIME.sub(r"\1", markup)

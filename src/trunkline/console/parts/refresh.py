@@ -1,4 +1,4 @@
-"""Reading from the node that is repeated on request, one run at a time."""
+"""Tasks that read from the node whenever a page requests it. The runs of one task never overlap."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from trunkline.errors import TrunklineError
 
 
 class RefreshTask:
-    """`request()` starts the work. Requests that come while it runs lead to one more run after it.
+    """Runs `work` on each call of `request`. All requests that arrive during a run lead to one more run after it.
 
     The work runs in the page that created the task, and is not started after that page is closed. If the work raises a
     TrunklineError, the page keeps its content: the frame reports that the node does not respond.
@@ -33,7 +33,10 @@ class RefreshTask:
             background_tasks.create(self._run())
 
     def request_for(self, version: object) -> None:
-        """Starts the work if `version`, such as a revision, has changed, or if the last run failed."""
+        """Starts the work if `version` differs from that of the previous call, or if the last run failed.
+
+        `version` is any value that changes when the work must be repeated, such as a revision.
+        """
         if version != self._version:
             self._version = version
             self.request()
@@ -49,7 +52,7 @@ class RefreshTask:
         try:
             await self._work()
         except TrunklineError:
-            self._version = None
+            self._version = None  # so that the next `request_for` tries again
 
     async def _run(self) -> None:
         try:
@@ -62,9 +65,9 @@ class RefreshTask:
 
 
 class DocumentUpdates(RefreshTask):
-    """Calls `show` with a state that has some documents and everything that they use.
+    """Reads certain documents and everything that they use, and calls `show` with a state that contains them.
 
-    `ids` returns the IDs of these documents. Call `request` whenever the result of `ids` changes.
+    `ids` returns the IDs of the documents to read. Call `request` whenever the result of `ids` changes.
     """
 
     def __init__(
@@ -79,7 +82,8 @@ class DocumentUpdates(RefreshTask):
     async def _read(self) -> None:
         reader = self._ctx.feed.reader
         ids = frozenset(self._ids())
-        if self._shown is None:  # a cached result can be seconds old, and a draft based on it would conflict
+        # The first read bypasses the cache: a cached result can be seconds old, and a draft based on it would conflict.
+        if self._shown is None:
             reader.forget_documents(ids)
         state = await self._ctx.call(reader.documents, self._ctx.state, ids)
         is_outdated = self._shown is not None and state.read_at < self._shown.read_at

@@ -14,13 +14,14 @@ MINUTE = 60
 HOUR = 3600
 DAY = 86400
 
-AGO = ("{count} s ago", "{count} min ago", "{count} h ago")
-LASTING = ("for {count} s", "for {count} min", "for {count} h")
+AGO_TEXTS = ("{count} s ago", "{count} min ago", "{count} h ago")
+DURATION_TEXTS = ("for {count} s", "for {count} min", "for {count} h")
+"""Like AGO_TEXTS, this has one text each for seconds, minutes and hours."""
 
-CLOCK_ERROR = 5
+MAX_CLOCK_ERROR = 5
 """Seconds by which the browser's clock may differ from this machine's before the script compensates for it."""
 
-KEEP_CURRENT = """<script>
+KEEP_CURRENT_SCRIPT = """<script>
   (() => {
     const forms = %s, ahead = Date.now() / 1000 - %f, error = Math.abs(ahead) < %d ? 0 : ahead;
     setInterval(() => {
@@ -43,39 +44,48 @@ KEEP_CURRENT = """<script>
 
 def ago(t: Translator, at: float, now: float | None = None) -> Markup:
     """`12 s ago`, `5 min ago`, or the date. `at` is Unix time."""
-    return _relative(t, at, "ago", AGO, format_time(t, at), now)
+    return _relative(t, at, "ago", AGO_TEXTS, after_a_day=format_time(t, at), now=now)
 
 
 def duration(t: Translator, since: float, now: float | None = None) -> Markup:
-    """`for 12 s`, `for 5 min`, or since when."""
-    return _relative(t, since, "lasting", LASTING, t("since {when}", when=format_time(t, since)), now)
+    """`for 12 s`, `for 5 min`, or after a day `since` and the date. The parameter `since` is Unix time."""
+    after_a_day = t("since {when}", when=format_time(t, since))
+    return _relative(t, since, "lasting", DURATION_TEXTS, after_a_day, now)
 
 
 def countdown(before: str, until: float, later: str) -> Markup:
-    """Shows the text `before` until the time `until`, with the seconds left in place of `{count}`; then `later`."""
-    left = math.ceil(until - time.time())
-    text = before.replace("{count}", str(left)) if left > 0 else later
+    """A text that counts down to the Unix time `until`.
+
+    Until that time it shows `before`, with the seconds left in place of `{count}`. Afterwards it shows `later`.
+    """
+    seconds_left = math.ceil(until - time.time())
+    text = before.replace("{count}", str(seconds_left)) if seconds_left > 0 else later
     attributes = {"data-until": f"{until:.0f}", "data-before": before, "data-later": later, "aria-live": "off"}
     return html_tag("time", attributes, text)
 
 
-def _relative(t: Translator, at: float, form: str, forms: tuple[str, ...], later: str, now: float | None) -> Markup:
+def _relative(
+    t: Translator, at: float, form: str, texts: tuple[str, ...], after_a_day: str, now: float | None
+) -> Markup:
+    """A `<time>` element that says how long ago `at` was. `form` is the name by which the script finds `texts`."""
     now = time.time() if now is None else now
-    passed = max(0.0, now - at)
-    text = later
-    for form_text, unit, end in zip(forms, (1, MINUTE, HOUR), (MINUTE, HOUR, DAY), strict=True):
-        if passed < end:
-            text = t(form_text, count=int(passed // unit))
+    elapsed = max(0.0, now - at)
+    text = after_a_day
+    units = (1, MINUTE, HOUR)
+    next_units = (MINUTE, HOUR, DAY)
+    for unit_text, unit, next_unit in zip(texts, units, next_units, strict=True):
+        if elapsed < next_unit:
+            text = t(unit_text, count=int(elapsed // unit))
             break
-    attributes = {"data-form": form, "data-at": f"{at:.0f}", "data-later": later, "title": format_time(t, at)}
+    attributes = {"data-form": form, "data-at": f"{at:.0f}", "data-later": after_a_day, "title": format_time(t, at)}
     attributes["aria-live"] = "off"  # screen readers would read each second aloud
     return html_tag("time", attributes, text)
 
 
 def keep_current(t: Translator) -> str:
     """The script that updates relative times, for the head of each page."""
-    forms = {"ago": [t(text) for text in AGO], "lasting": [t(text) for text in LASTING]}
-    return KEEP_CURRENT % (json.dumps(forms), time.time(), CLOCK_ERROR)
+    forms = {"ago": [t(text) for text in AGO_TEXTS], "lasting": [t(text) for text in DURATION_TEXTS]}
+    return KEEP_CURRENT_SCRIPT % (json.dumps(forms), time.time(), MAX_CLOCK_ERROR)
 
 
 def format_time(t: Translator, at: float, form: str = TIME_FORMAT) -> str:
@@ -84,7 +94,7 @@ def format_time(t: Translator, at: float, form: str = TIME_FORMAT) -> str:
 
 
 def parse_time(t: Translator, typed: str) -> float:
-    """Unix time of an input for date and time, in the user's time zone. Raises ValueError."""
+    """Converts the value of a date-and-time input, in the user's time zone, to Unix time. Raises ValueError."""
     return datetime.fromisoformat(typed).replace(tzinfo=t.zone).timestamp()
 
 

@@ -18,7 +18,7 @@ from trunkline.documents.words import words_of
 MAX_WORDS = 20
 MAX_LENGTH = 255
 
-_LABELS = {
+_LABEL_BY_CODE = {
     **{f"state:{code}": state.label for code, state in BY_CODE.items()},
     **{f"policy:{code}": label for code, label in POLICIES.items()},
     "reason:up_for": DOWN_FOR_SOME.label,
@@ -27,22 +27,27 @@ _LABELS = {
 _ASCII_TEXT = "[ -~]+"
 """Matches printable ASCII characters: in a Chinese template, its placeholders and English words."""
 
-_TEXTS = {
+_TEXT_BY_CODE = {
     **{f"reason:{code}": sub(_ASCII_TEXT, " ", template) for code, template in REASONS["zh"].items()},
-    **{code: f" {label} {CHINESE[label]}".casefold() for code, label in _LABELS.items()},
+    **{code: f" {label} {CHINESE[label]}".casefold() for code, label in _LABEL_BY_CODE.items()},
 }
-"""Code → what pages show for it. The node itself searches the English sentences of reasons."""
+"""Search code, such as `state:ok` → the texts that pages show for it. Reasons have only their Chinese text, because the
+node itself searches their English sentences."""
 
 
 def search_filter(typed: str | None) -> Mapping[str, Json]:
-    """The filter of the API for the text of a search in a list of statuses, in either language."""
-    words = words_of((typed or "")[:MAX_LENGTH])[:MAX_WORDS]
-    return {"mentions": tuple(map(_alternatives, words)) or ""}
+    """The API filter for what a user typed, in English or Chinese, to search a list of statuses."""
+    text = (typed or "")[:MAX_LENGTH]
+    words = words_of(text)[:MAX_WORDS]
+    mentions = tuple(map(_alternatives, words))
+    return {"mentions": mentions or ""}
 
 
 @lru_cache(256)
 def _alternatives(word: str) -> str:
-    """The word and the codes of everything that pages show with this word, separated by spaces."""
-    ttl = [f"ttl:{word}"] if word.isdecimal() else []
-    sought = f" {word}" if word.isascii() else word  # from the beginning of a word: "test" does not mean "Fastest"
-    return " ".join([word, *ttl, *(code for code, text in _TEXTS.items() if sought in text)])
+    """The word itself and the code of every label or reason whose text has the word, separated by spaces."""
+    ttl_codes = [f"ttl:{word}"] if word.isdecimal() else []
+    # An English word must match from the beginning of a word, so that "test" does not find "Fastest".
+    search_text = f" {word}" if word.isascii() else word
+    matching_codes = [code for code, text in _TEXT_BY_CODE.items() if search_text in text]
+    return " ".join([word, *ttl_codes, *matching_codes])

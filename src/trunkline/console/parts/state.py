@@ -24,7 +24,7 @@ from trunkline.results.status import (
 
 @dataclass(frozen=True, slots=True)
 class State:
-    """`code` is the class in the style sheet, `label` the English text."""
+    """How a state is shown. `code` selects its colour in the style sheet, and `label` is its English text."""
 
     code: str
     icon: str
@@ -49,15 +49,15 @@ FAILED_OVER = State("partly", "alt_route", "Failed over")
 ALL_DOWN = State("down", "cancel", "All down")
 
 FAILOVER_RULES = ("default_line", "first_available", "parent_line")
-"""Rules of answers that come from other pools, because those of the line are down."""
+"""The rules by which an answer comes from other pools, because the line's own pools are down."""
 
 ALL_DOWN_RULES = ("all_of_default_line", "all_of_first_pool", "last_good", "given_records", "servfail")
 """Rules of fallback answers while everything is down."""
 
-SKIPPED = ("pool_down", "pools_down", "address_down", "addresses_down")
+SKIPPING_STEPS = ("pool_down", "pools_down", "address_down", "addresses_down")
 """Steps of a choice that skip members which would otherwise be in the answer."""
 
-SHARED = ("in_turn", "by_weight")
+SHARING_STEPS = ("in_turn", "by_weight")
 """Steps of a choice that divide the queries among all available members."""
 
 _BY_HEALTH = {"ok": UP, "ok_alert": DEGRADED, "ok_no_monitor": NOT_MONITORED, "exceptional": DOWN}
@@ -66,12 +66,12 @@ _BY_OVERRIDE = {"up": FORCED_UP, "down": FORCED_DOWN, "drain": DRAINING}
 BY_CODE = {**_BY_HEALTH, **_BY_OVERRIDE, "disabled": DISABLED}
 """State code in the API's searches → state."""
 
-_WORST_FIRST = {"down": 0, "partly": 1, "forced": 2, "drained": 3}
+_URGENCY_BY_CODE = {"down": 0, "partly": 1, "forced": 2, "drained": 3}
 
 
 def urgency(state: State) -> int:
     """Sort key that puts problems first and keeps the order of the others."""
-    return _WORST_FIRST.get(state.code, len(_WORST_FIRST))
+    return _URGENCY_BY_CODE.get(state.code, len(_URGENCY_BY_CODE))
 
 
 def state_of(row: ObjectStatus | LoggedStatus) -> State:
@@ -92,7 +92,8 @@ def state_of(row: ObjectStatus | LoggedStatus) -> State:
         return UNCHECKED
     if isinstance(row, LoggedStatus) and row.health == "ok" and "cannot_check" in row.reason.codes:
         return UNCHECKED
-    if isinstance(row, LoggedStatus) and next(_steps(row.reason), "") == "up_for":  # entries have no `lines`
+    # A log entry has no field `lines`, so only its reason shows that the object is up for some lines only.
+    if isinstance(row, LoggedStatus) and next(_steps(row.reason), "") == "up_for":
         return DOWN_FOR_SOME
     return _BY_HEALTH.get(row.health, UNKNOWN)
 
@@ -103,7 +104,10 @@ def line_health_state(row: LineHealth) -> State:
 
 
 def task_state(task: TaskStatus | LocationReport) -> State:
-    """The state of a check, or of its result at one location. An old success says nothing about the present."""
+    """The state of a check, or of its result at one location.
+
+    A success is shown as unknown if the report no longer counts, because an old success says nothing about the present.
+    """
     state = _BY_RESULT.get(task.state, UNKNOWN)
     return UNKNOWN if state is UP and isinstance(task, LocationReport) and not task.counts else state
 
@@ -116,10 +120,14 @@ def line_state(row: LineStatus) -> State:
     steps = [*_steps(row.reason)]
     if row.rule_name in ALL_DOWN_RULES or "nothing_for_line" in steps:
         return ALL_DOWN
-    replacements = {step for before, step in pairwise(steps) if before in SKIPPED and step not in SKIPPED}
-    if row.rule_name in FAILOVER_RULES or replacements.difference(SHARED):
+    # The steps that select the members which answer in place of the skipped ones.
+    replacing_steps = {
+        step for previous, step in pairwise(steps) if previous in SKIPPING_STEPS and step not in SKIPPING_STEPS
+    }
+    # If the remaining members merely share the queries, the line is degraded, but it has not failed over.
+    if row.rule_name in FAILOVER_RULES or replacing_steps.difference(SHARING_STEPS):
         return FAILED_OVER
-    return DEGRADED if replacements else NORMAL
+    return DEGRADED if replacing_steps else NORMAL
 
 
 def _steps(reason: Reason) -> Iterator[str]:

@@ -17,12 +17,12 @@ from trunkline.reasons.direction import without_direction_marks
 E = TypeVar("E", bound=ui.element)
 P = ParamSpec("P")
 
-_COPY = """() => {{
+_COPY_SCRIPT = """() => {{
   const field = getHtmlElement({id});
   field.select();
   emit(document.execCommand('copy'));
 }}"""
-"""The Clipboard API does not work on pages loaded by plain HTTP; this older method does."""
+"""Copies the text of an input with `execCommand`, because the Clipboard API does not work on plain HTTP pages."""
 
 
 class Text(TextElement):
@@ -37,7 +37,8 @@ class Text(TextElement):
 
 
 def named(element: E, name: str) -> E:
-    """Gives the element a name for screen readers. It avoids calling `props()`, which would parse quotes in a name."""
+    """Gives the element a name for screen readers, and returns the element."""
+    # Not through `props()`, which would parse the quotes in a name.
     element.props["aria-label"] = name
     return element
 
@@ -104,7 +105,7 @@ def titled_dialog(title: str, classes: str = "", role: str = "dialog") -> Iterat
 def dialog_buttons(
     dialog: ui.dialog, cancel: str, action: str, on_click: Callable[[], object] | None = None
 ) -> tuple[ui.button, ui.button]:
-    """The buttons at the end of a dialog, with these labels. The first one closes it."""
+    """Draws the two buttons at the end of a dialog, labelled `cancel` and `action`. The first closes the dialog."""
     with ui.row().classes("actions"):
         return ui.button(cancel, on_click=dialog.close).props("flat"), ui.button(action, on_click=on_click)
 
@@ -115,27 +116,27 @@ async def dialog_result(dialog: ui.dialog) -> Any:
     If an identical dialog is already open, as after a double click, returns None without opening a second one.
     """
     open_dialogs = [element for element in dialog.client.layout if isinstance(element, ui.dialog) and element.value]
-    is_duplicate = any(_kind(other) == _kind(dialog) for other in open_dialogs)
+    is_duplicate = any(_title_and_classes(other) == _title_and_classes(dialog) for other in open_dialogs)
     result = None if is_duplicate else await dialog
     if not dialog.is_deleted:  # it is deleted already if the page was closed meanwhile
         dialog.delete()
     return result
 
 
-def _kind(dialog: ui.dialog) -> tuple[str, list[str]]:
+def _title_and_classes(dialog: ui.dialog) -> tuple[str, list[str]]:
     """The title of a dialog, and the classes of its card."""
     card = dialog.default_slot.children[0]
     return dialog.props["aria-label"], list(card.classes)
 
 
 def copy_button(t: Translator, field: ui.element, copied: Text) -> ui.button:
-    """A button that copies the content of an input, and says so in `copied`."""
+    """A button that copies the content of the input `field`, and shows in `copied` whether that worked."""
 
     def show(done: bool) -> None:
         copied.set_text(t("Copied.") if done else t("Press Ctrl+C to copy it."))
 
     button = ui.button(t("Copy"), icon="content_copy").props("outline")
-    return button.on("click", lambda event: show(bool(event.args)), js_handler=_COPY.format(id=field.id))
+    return button.on("click", lambda event: show(bool(event.args)), js_handler=_COPY_SCRIPT.format(id=field.id))
 
 
 def upload_button(
@@ -148,7 +149,8 @@ def upload_button(
     """A button that uploads a file. A script opens the file chooser, because browsers allow that only on a click."""
 
     def show_too_large() -> None:
-        ui.notify(t("The file is too large. The maximum is {maximum} MB.", maximum=max_size >> 20), type="negative")
+        megabytes = max_size // 2**20
+        ui.notify(t("The file is too large. The maximum is {maximum} MB.", maximum=megabytes), type="negative")
 
     async def receive(event: events.UploadEventArguments) -> None:
         upload.reset()
@@ -166,7 +168,7 @@ def icon_button(icon: str, label: str, on_click: Callable[[], object] | None = N
 
 
 def row_button(label: str, action: Callable[[], Awaitable[object]], text: str = "", icon: str = "") -> ui.button:
-    """A button in a row of a table, with a text or an icon."""
+    """A button in a row of a table. It shows `icon` if one is given, else `text`. `label` is for screen readers."""
     if icon:
         return icon_button(icon, label, on_page(action))
     return named(ui.button(text, on_click=on_page(action)), label).props("flat dense")
