@@ -7,11 +7,11 @@ from dataclasses import replace
 import pytest
 
 from trunkline.console.health import (
-    find_cell,
     latencies,
     location_names,
     milliseconds,
     periods,
+    worst_result,
 )
 from trunkline.console.i18n import Translator
 from trunkline.reasons.reason import Reason, text
@@ -46,7 +46,7 @@ def row(name: str, *reports: LocationReport) -> AddressStatus:
 def test_a_cell_shows_the_worst_state_at_a_location_and_its_start(
     reports: list[LocationReport], shown: tuple[str, float | None] | None
 ) -> None:
-    cell = find_cell(row("one", *reports), "a")
+    cell = worst_result(row("one", *reports), "a")
     assert (cell and (cell.state.code, cell.since)) == shown
 
 

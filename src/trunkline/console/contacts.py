@@ -51,11 +51,11 @@ class Contacts:
         t = ctx.t
         with ui.element("section").classes("panel contacts"):
             with title_row(t("Contacts")):
-                new = ui.button(t("New contact group"), on_click=lambda: edit_group(ctx)).props("flat")
-                new.tooltip(t("For several channels, or a URL in an environment variable of the node"))
+                new_button = ui.button(t("New contact group"), on_click=lambda: edit_group(ctx)).props("flat")
+                new_button.tooltip(t("For several channels, or a URL in an environment variable of the node"))
             titles = t("Name"), t("Sent to"), t("For all access domains"), ""
-            none = t("No contacts yet. Add one below to receive alerts.")
-            self._rows = DataTable(titles, self._cells, none, self._draw_inputs)
+            empty_text = t("No contacts yet. Add one below to receive alerts.")
+            self._rows = DataTable(titles, self._cells, empty_text, self._draw_inputs)
             self._results = SendResults(t)
         ctx.on_update(lambda state: self._rows.show(state.of_kind(ContactGroup)))
 
@@ -66,6 +66,7 @@ class Contacts:
         return with_note(span(group.name, "name"), group.remark), Cell(channels, "channels")
 
     def _is_alerted(self, name: str) -> bool:
+        """Whether the group receives the alerts of all access domains."""
         return any(name in settings.alert_groups for settings in self._ctx.state.of_kind(Settings).values())
 
     def _draw_inputs(self, name: str) -> Callable[[ContactGroup], object]:
@@ -81,7 +82,8 @@ class Contacts:
         return lambda group: switch.set_value(self._is_alerted(name))
 
     async def _switch(self, name: str, alerted: bool) -> None:
-        """Writes the new position of a switch. A switch also moves when the page is updated; that needs no write."""
+        """Saves the new position of a group's switch. An update of the page also moves the switch and calls this
+        method; the position is then already saved."""
         if alerted != self._is_alerted(name):
             await self._ctx.try_call(set_alerted, self._ctx.client, name, alerted)
 
@@ -114,6 +116,11 @@ async def edit_group(ctx: PageContext, name: str = "") -> None:
 
 @dataclass(frozen=True, slots=True)
 class _Channel:
+    """The inputs of one channel. `saved` is the channel as stored, and `box` is the element around the inputs.
+
+    `source` selects whether `target` holds the URL itself or the name of an environment variable.
+    """
+
     saved: Channel
     box: ui.element
     title: ui.input
@@ -141,7 +148,10 @@ class _Channels:
         for index, channel in enumerate(self._channels):
             self._fields.add(f"channels.{index}", channel.target)
             body = channel_of(
-                channel.saved, channel.title.value or "", channel.source.value, channel.target.value or ""
+                channel.saved,
+                title=channel.title.value or "",
+                source=channel.source.value,
+                typed=channel.target.value or "",
             )
             values.append(body | {"severity": channel.severity.value, "events": channel.events.value or []})
         return values
@@ -152,13 +162,13 @@ class _Channels:
             Text("legend", t("Channel"))
             title = ui.input(t("Display name"), value=saved.title).classes("wide")
             sources = {"url": t("URL"), "url_env": t("Environment variable of the node")}
-            source = ui.select(sources, label=t("URL from"), value="url_env" if saved.url_env else "url").classes(
-                "wide"
-            )
+            saved_source = "url_env" if saved.url_env else "url"
+            source = ui.select(sources, label=t("URL from"), value=saved_source).classes("wide")
             target = ui.input(t("URL or variable"), value=saved.url_env).props("autocomplete=off").classes("wide")
             if saved.url:
                 target.props["hint"] = t("The saved URL is not shown. Enter a new one to replace it.")
-                target.props["placeholder"] = f"{saved.url.partition('://')[0]}://…"
+                scheme, _, _ = saved.url.partition("://")
+                target.props["placeholder"] = f"{scheme}://…"
                 target.props("stack-label")
             severity = severity_select(t, saved.severity)
             names = {event: t(name) for event, name in EVENTS.items()}
@@ -181,7 +191,10 @@ def severity_select(t: Translator, value: Severity) -> ui.select:
 
 
 def channel_of(saved: Channel, title: str, source: str, typed: str) -> Json:
-    """The channel for the inputs. An empty URL keeps the saved one. The node refuses a text that is not a URL."""
+    """The JSON of a channel from its inputs. `source` is "url" or "url_env", and `typed` is the text for that field.
+
+    If no URL is typed, the saved URL is kept. A text that is not a URL is passed on, so that the node refuses it.
+    """
     target = typed.strip() or (saved.url if source == "url" else "")
     if source == "url":
         with suppress(ValueError):
@@ -193,9 +206,8 @@ def channel_of(saved: Channel, title: str, source: str, typed: str) -> Json:
 def _draw_url_examples(t: Translator) -> None:
     with ui.element("details"):
         Text("summary", t("URL examples"))
-        MarkupElement(
-            "dl", facts({t(service): form for service, form in URL_EXAMPLES.items()}, "mono"), classes="facts"
-        )
+        examples = {t(service): example for service, example in URL_EXAMPLES.items()}
+        MarkupElement("dl", facts(examples, "mono"), classes="facts")
 
 
 URL_EXAMPLES = {
@@ -211,7 +223,7 @@ URL_EXAMPLES = {
 
 @dataclass(frozen=True, slots=True)
 class Service:
-    """A notification service. `hint` says where to get its URL, and `example` is how such a URL begins."""
+    """A notification service. `hint` says where users find their URL for it; `example` is the start of such a URL."""
 
     name: str
     hint: str
@@ -247,16 +259,16 @@ def channel_text(t: Translator, channel: Channel) -> str:
     """A stored channel without secrets, such as `DingTalk: https://…`."""
     if channel.url_env:
         return t("Environment variable {name}", name=channel.url_env)
-    service, shown = describe(channel.url)
+    service, redacted_url = describe(channel.url)
     if service == "lark":
-        return f"{CHATS['lark'].name}: {shown}"
+        return f"{CHATS['lark'].name}: {redacted_url}"
     if service in SERVICES:
-        return f"{t(SERVICES[service].name)}: {shown}"
-    return shown
+        return f"{t(SERVICES[service].name)}: {redacted_url}"
+    return redacted_url
 
 
 def _filter_text(t: Translator, channel: Channel) -> str:
-    """Which alerts a channel receives; empty if it receives all."""
+    """Which alerts a channel is limited to; empty if it receives all alerts."""
     texts = [t(EVENTS[event]) for event in channel.events]
     if channel.severity is Severity.CRITICAL:
         texts.insert(0, t("Only critical alerts"))
@@ -290,7 +302,8 @@ class SendResults(MarkupElement):
 def set_alerted(client: Client, name: str, alerted: bool, new: Json = None) -> ApplyResult:
     """Sets whether a contact group receives all alerts, or only the alerts of access domains that name the group.
 
-    `new` is a new group to save in the same write. Tries again if other documents change meanwhile.
+    `new` is the JSON of a new group, which is then saved in the same write. If another write changes documents
+    meanwhile, this function tries again.
     """
     if new:
         reason = "new contact for alerts"
@@ -315,12 +328,12 @@ def set_alerted(client: Client, name: str, alerted: bool, new: Json = None) -> A
     for _ in range(MAX_WRITE_ATTEMPTS - 1):
         with suppress(Conflict):
             return write()
-    return write()
+    return write()  # the last attempt may raise Conflict
 
 
 def remove_contact(client: Client, name: str) -> ApplyResult:
-    """Deletes a contact group. Raises StillReferenced if access domains name it, and then changes nothing."""
-    referrers = {referrer.kind for referrer in client.references("contact_group", name).referrers}
-    if referrers == {"settings"}:
+    """Deletes a contact group. If access domains still name the group, changes nothing and raises StillReferenced."""
+    referring_kinds = {referrer.kind for referrer in client.references("contact_group", name).referrers}
+    if referring_kinds == {"settings"}:  # only the list of groups that receive all alerts names it
         set_alerted(client, name, alerted=False)
     return client.delete("contact_group", name)

@@ -19,11 +19,12 @@ from trunkline.results.documents import HistoryEntry, RecordedChange
 from trunkline.results.logs import ChangedAnswers, LoggedAlert, LoggedDelivery, LoggedMoment, LoggedStatus
 
 MAX_SHOWN = 3
-"""Changes of an entry that are listed at once; the others can be expanded."""
+"""How many changes of an entry are visible at first. The others are in a section that the user can expand."""
 
 UNDOABLE = SECTION_OF.keys()
+"""The kinds of documents whose changes can be undone."""
 
-TIMES = {("override", "since"), ("override", "expires"), ("maintenance", "starts"), ("maintenance", "ends")}
+TIME_FIELDS = {("override", "since"), ("override", "expires"), ("maintenance", "starts"), ("maintenance", "ends")}
 """(kind, field) of the fields whose values are times."""
 
 SIGNS = {"created": "+", "changed": "~", "deleted": "−"}
@@ -40,11 +41,12 @@ OVERRIDES = {"drain": DRAINING, "down": FORCED_DOWN, "up": FORCED_UP}
 
 def alert(row: LoggedAlert, deliveries: Sequence[LoggedDelivery], t: Translator) -> Markup:
     """An alert, with the result of each channel."""
-    first, *more = t.reason(row.reason).split("\n")
+    first_line, *other_lines = t.reason(row.reason).split("\n")
     link = object_path(row.kind, row.key) if row.kind != "node" else "/"
     title = html_tag("a", {"class": "name", "href": link}, t.reason(row.title_reason))
-    details = _expandable(t("Details"), *map(_line, more)) if more else ""
-    return _entry(t, row.at, _alert_state(row), title, _line(first), details, *delivery_lines(t, row, deliveries))
+    details = _expandable(t("Details"), *map(_text_line, other_lines)) if other_lines else ""
+    delivery = delivery_lines(t, row, deliveries)
+    return _entry(t, row.at, _alert_state(row), title, _text_line(first_line), details, *delivery)
 
 
 def _alert_state(row: LoggedAlert) -> State:
@@ -59,16 +61,16 @@ def delivery_lines(t: Translator, row: LoggedAlert, deliveries: Sequence[LoggedD
     """Which contacts received an alert, and why the others did not."""
     if not row.groups:
         cause = t.reason(row.not_sent) if row.not_sent else t("no contact receives it")
-        yield _line(t("Not sent: {cause}", cause=cause), "quiet")
-    if reached := [_contact(delivery) for delivery in deliveries if delivery.ok]:
-        yield _line(t("Delivered to {contacts}", contacts=", ".join(reached)), "quiet")
+        yield _text_line(t("Not sent: {cause}", cause=cause), "quiet")
+    if reached_contacts := [_contact(delivery) for delivery in deliveries if delivery.ok]:
+        yield _text_line(t("Delivered to {contacts}", contacts=", ".join(reached_contacts)), "quiet")
     for delivery in deliveries:
         if not delivery.ok:
             text = t("Not delivered to {contact}: {cause}", contact=_contact(delivery), cause=delivery.detail)
-            yield _line(text, "undelivered")
-    attempted = {delivery.group for delivery in deliveries}
-    if waiting := [group for group in row.groups if group not in attempted]:
-        yield _line(t("Not delivered yet to {contacts}", contacts=", ".join(waiting)), "quiet")
+            yield _text_line(text, "undelivered")
+    attempted_groups = {delivery.group for delivery in deliveries}
+    if waiting_groups := [group for group in row.groups if group not in attempted_groups]:
+        yield _text_line(t("Not delivered yet to {contacts}", contacts=", ".join(waiting_groups)), "quiet")
 
 
 def _contact(delivery: LoggedDelivery) -> str:
@@ -84,18 +86,19 @@ def answers(row: LoggedMoment, t: Translator) -> Markup:
     else:
         title = t("Answers changed for {count} access domains", count=row.count)
     lines = [
-        html_tag("div", {}, changed_answers(t, change, row), _line(t.reason(change.reason), "quiet"))
+        html_tag("div", {}, changed_answers(t, change, row), _text_line(t.reason(change.reason), "quiet"))
         for change in row.changes
     ]
-    return _entry(t, row.at, ANSWERS, span(title, "name"), *_first(t, lines, row.left_out))
+    return _entry(t, row.at, ANSWERS, span(title, "name"), *_first_lines(t, lines, row.left_out))
 
 
 def changed_answers(t: Translator, change: ChangedAnswers, moment: LoggedMoment) -> Markup:
-    """The access domains, the line, and the answers before and after. The page Home shows them too."""
+    """One change of answers: its access domains, its line, and the answers before and after. Home shows this too."""
     before = shorten_list(change.before) or "–"
     after = shorten_list(change.after) or "–"
-    more = "" if moment.is_complete else t(" or more")
-    return domain_list(t, change.access_domains, f"{more} · {t.line(change.line)}: {before} → {after}", change.count)
+    or_more = "" if moment.is_complete else t(" or more")
+    suffix = f"{or_more} · {t.line(change.line)}: {before} → {after}"
+    return domain_list(t, change.access_domains, suffix, change.count)
 
 
 def health(row: LoggedStatus, t: Translator) -> Markup:
@@ -108,15 +111,15 @@ def health(row: LoggedStatus, t: Translator) -> Markup:
         notes.append(t("held by the brake"))
     title = document_title(t, row.kind, row.key)
     link = html_tag("a", {"class": "name", "href": object_path(row.kind, row.key)}, title)
-    return _entry(t, row.at, state, link, *(f" · {note}" for note in notes), _line(t.reason(row.reason), "quiet"))
+    return _entry(t, row.at, state, link, *(f" · {note}" for note in notes), _text_line(t.reason(row.reason), "quiet"))
 
 
 def write(row: HistoryEntry, t: Translator) -> Markup:
-    """A revision: why, by whom, and the fields that it changed."""
+    """A write to the configuration: its reason, its author, its revision, and the fields that it changed."""
     reason = span(t.change_reason(row.why), "name") if row.why else span(t("no reason given"), "quiet")
     author = span(f" · {row.by} · {t('Revision {n}', n=row.revision)}", "quiet")
     changes = [_change(t, change) for change in row.changes]
-    return _entry(t, row.at, WRITE, reason, author, *_first(t, changes, row.left_out))
+    return _entry(t, row.at, WRITE, reason, author, *_first_lines(t, changes, row.left_out))
 
 
 def _change(t: Translator, change: RecordedChange) -> Markup:
@@ -128,16 +131,16 @@ def _change(t: Translator, change: RecordedChange) -> Markup:
     sign = html_tag("span", {"class": f"sign {kind}", "aria-hidden": "true"}, SIGNS[kind])
     fields = []
     for field, before, after in differences(change, t):
-        shown = before or after
+        values_text = before or after
         if kind == "changed":
-            shown = f"{before or '–'} → {after or '–'}"
-        fields.append(_line(join_markup(span(f"{field}: ", "quiet"), span(shown, "answer"))))
+            values_text = f"{before or '–'} → {after or '–'}"
+        fields.append(_text_line(join_markup(span(f"{field}: ", "quiet"), span(values_text, "answer"))))
     if not fields:
-        fields.append(_line(t("The history does not show its content."), "quiet"))
+        fields.append(_text_line(t("The history does not show its content."), "quiet"))
     return _expandable(join_markup(sign, title), *fields)
 
 
-def _local(t: Translator, value: str) -> str:
+def _as_local_time(t: Translator, value: str) -> str:
     """A Unix time or an ISO 8601 time as text in the user's time zone. Any other value stays as it is."""
     with suppress(ValueError, OverflowError):
         at = datetime.fromisoformat(value).timestamp() if ":" in value else float(value)
@@ -153,20 +156,24 @@ def change_kind(change: RecordedChange) -> str:
 
 
 def differences(change: RecordedChange, t: Translator) -> Iterator[tuple[str, str, str]]:
-    """The changed fields, as in previews: the name, and the values before and after, empty if there is none."""
+    """The changed fields, worded as in previews. Yields each field's name, its old value and its new value. A value
+    that does not exist is an empty text."""
     for field_change in body_changes(change.kind, change.before, change.after):
         translated = translated_change(t, change.kind, field_change)
-        before = "" if field_change.before is None else _text(field_change, translated.before)
-        after = "" if field_change.after is None else _text(field_change, translated.after)
-        if (change.kind, field_change.field) in TIMES:
-            before = _local(t, before)
-            after = _local(t, after)
+        before = "" if field_change.before is None else _value_text(field_change, translated.before)
+        after = "" if field_change.after is None else _value_text(field_change, translated.after)
+        if (change.kind, field_change.field) in TIME_FIELDS:
+            before = _as_local_time(t, before)
+            after = _as_local_time(t, after)
         yield translated.field, before, after
 
 
-def _text(change: FieldChange, value: object) -> str:
+def _value_text(change: FieldChange, value: object) -> str:
     """A value as text. A list item that has no fields is shown by its name."""
-    return value_text(value) if value != {} else change.field.rpartition(".")[2]
+    if value == {}:
+        _, _, item_name = change.field.rpartition(".")
+        return item_name
+    return value_text(value)
 
 
 def _entry(t: Translator, at: float, state: State, *content: str) -> Markup:
@@ -174,19 +181,23 @@ def _entry(t: Translator, at: float, state: State, *content: str) -> Markup:
     return join_markup(when, span(chip(t, state)), html_tag("div", {"class": "happened"}, *content))
 
 
-def _first(t: Translator, lines: Sequence[Markup], left_out: int) -> Iterator[Markup]:
-    """The first MAX_SHOWN lines, and the others in an expandable section. `left_out` more lines are only counted."""
+def _first_lines(t: Translator, lines: Sequence[Markup], left_out: int) -> Iterator[Markup]:
+    """The first MAX_SHOWN lines, and the others in an expandable section.
+
+    `left_out` is the number of further lines that are not in `lines`; only their number is shown.
+    """
     yield from lines[:MAX_SHOWN]
-    rest = [_line(t("… and {count} more", count=left_out), "quiet")] if left_out else []
-    if others := lines[MAX_SHOWN:]:
-        yield _expandable(t("… and {count} more", count=len(others) + left_out), *others, *rest)
+    left_out_note = [_text_line(t("… and {count} more", count=left_out), "quiet")] if left_out else []
+    if collapsed_lines := lines[MAX_SHOWN:]:
+        title = t("… and {count} more", count=len(collapsed_lines) + left_out)
+        yield _expandable(title, *collapsed_lines, *left_out_note)
     else:
-        yield from rest
+        yield from left_out_note
 
 
 def _expandable(title: str, *content: str) -> Markup:
     return html_tag("details", {}, html_tag("summary", {}, title), *content)
 
 
-def _line(text: str, classes: str = "") -> Markup:
+def _text_line(text: str, classes: str = "") -> Markup:
     return html_tag("div", {"class": classes}, text)

@@ -40,7 +40,8 @@ MAX_PERIODS = 20
 
 
 def draw_checks(t: Translator, id: DocumentId, section: ui.element) -> Callable[[ConsoleState], None]:
-    """Draws an object's checks into `section`, failed checks first, and its health by line if that differs by line.
+    """Draws an object's checks into `section`, failed checks first. Also draws the object's health for each line, if
+    its health is not the same for all lines.
 
     Returns the function that updates the section. The section is hidden while it has nothing to show.
     """
@@ -55,6 +56,7 @@ def draw_checks(t: Translator, id: DocumentId, section: ui.element) -> Callable[
         section.set_visibility(bool(pager.all or lines))
 
     def line_cells(health: LineHealth) -> tuple[str | Cell, ...]:
+        # The first column names the line already, so the reason is shown without its "for LINE".
         reason = dict(health.reason.parameters)["cause"] if health.reason.code == "for_line" else health.reason
         return Cell(span(t.line(health.line)), tag="th"), chip(t, line_health_state(health)), t.reason(reason)
 
@@ -80,6 +82,8 @@ def draw_monitor_checks(ctx: PageContext, name: str, section: ui.element) -> Sta
 
 
 def _draw_table(t: Translator) -> Callable[[Sequence[Result]], None]:
+    """Draws an empty table for check results, and returns the function that fills it."""
+
     def cells(result: Result) -> tuple[str | Cell, ...]:
         report = result.report
         title = join_markup(span(result.subject), html_tag("div", {"class": "quiet"}, report.place))
@@ -92,7 +96,7 @@ def _draw_table(t: Translator) -> Callable[[Sequence[Result]], None]:
 
 
 def results_of(addresses: Iterable[AddressStatus], id: DocumentId) -> list[Result]:
-    """The check results of the address or monitor `id`, failed checks first. They are taken from `addresses`."""
+    """The check results in `addresses` that belong to the address or monitor `id`, failed checks first."""
     results: list[Result] = []
     for address in addresses:
         for task in address.tasks:
@@ -111,21 +115,21 @@ _WORST_FIRST = (DOWN, UNKNOWN, UP)
 
 @dataclass(frozen=True, slots=True)
 class WorstResult:
-    """The worst result of an address's checks at one location, and since when (Unix time)."""
+    """The worst result of an address's checks at one location. `since` is the Unix time at which it began."""
 
     state: State
     since: float | None
 
 
 def location_names(locations: Iterable[LocationStatus], addresses: Iterable[AddressStatus]) -> tuple[str, ...]:
-    """Names of the locations that have checks or have reported results for one of these addresses, sorted."""
-    assigned = {location.name for location in locations if location.tasks}
+    """The sorted names of the locations that have any check assigned, or that have results for these addresses."""
+    assigned_names = {location.name for location in locations if location.tasks}
     tasks = [task for row in addresses for task in row.tasks]
-    reporting = {report.place for task in tasks for report in task.places}
-    return tuple(sorted(assigned | reporting))
+    reporting_names = {report.place for task in tasks for report in task.places}
+    return tuple(sorted(assigned_names | reporting_names))
 
 
-def find_cell(row: AddressStatus, location: str) -> WorstResult | None:
+def worst_result(row: AddressStatus, location: str) -> WorstResult | None:
     """The worst result of an address at a location; None if the location has no results for the address."""
     results = [result for task in row.tasks for result in task.places if result.place == location]
     if not results:
@@ -136,8 +140,8 @@ def find_cell(row: AddressStatus, location: str) -> WorstResult | None:
 
 
 def latencies(tasks: Iterable[CheckedTask]) -> Mapping[tuple[str, str], float]:
-    """(address, location) → latency of the slowest of the last checks, in seconds. Checks without a response do not
-    count."""
+    """(address, location) → latency in seconds. Of the latest check of each monitor, the slowest is taken. Checks
+    without a response do not count."""
     slowest: dict[tuple[str, str], float] = {}
     for task in tasks:
         latency = task.checks[-1].latency if task.checks else None
@@ -148,27 +152,33 @@ def latencies(tasks: Iterable[CheckedTask]) -> Mapping[tuple[str, str], float]:
 
 
 def milliseconds(latency: float | None) -> str:
-    """`3.4 ms`, `120 ms`, or nothing for None. `latency` is in seconds."""
+    """A latency in seconds as text: `3.4 ms` or `120 ms`; empty for None."""
     if latency is None:
         return ""
     return f"{latency * 1e3:.1f} ms" if latency < 0.01 else f"{latency * 1e3:,.0f} ms"
 
 
 def draw_health_history(session: DraftSession, id: DocumentId) -> Update:
-    """Draws the periods of unchanged status, as a strip and a list. They are read again when the status changes."""
+    """Draws the periods in which an object's status did not change, as a coloured strip and as a list.
+
+    The periods are read again when the status changes.
+    """
     ctx = session.ctx
     t = session.ctx.t
     Text("h2", t("Health history"))
     strip = MarkupElement("div", classes="strip").props("aria-hidden=true")
-    listed = MarkupElement("ol", classes="periods")
+    period_list = MarkupElement("ol", classes="periods")
 
     async def read() -> None:
         log = await ctx.call(ctx.client.log, LoggedStatus, kind=id.kind, key=id.key, limit=MAX_PERIODS)
         history = periods(t, log, time.time())
-        parts = [strip_part(period.state.code, max(period.end - period.start, 0.001)) for period in reversed(history)]
+        parts = []
+        for period in reversed(history):  # the strip has the oldest period on the left
+            seconds = max(period.end - period.start, 0.001)  # the length of a part must be positive
+            parts.append(strip_part(period.state.code, seconds))
         strip.show(*parts)
         items = [_period(t, period) for period in history] or [item(t("No events yet."), classes="quiet")]
-        listed.show(*items)
+        period_list.show(*items)
 
     def show(state: ConsoleState) -> None:
         row = state.rows.get(id)
@@ -191,7 +201,7 @@ class Period:
 
 def periods(t: Translator, log: Sequence[LoggedStatus], now: float) -> tuple[Period, ...]:
     """The status log of an address as periods. Both the log and the periods have the newest first."""
-    ends = [now, *(entry.at for entry in log)]
+    ends = [now, *(entry.at for entry in log)]  # each period ends when the next newer one begins
     return tuple(
         Period(state_of(entry), entry.at, end, t.reason(entry.reason)) for entry, end in zip(log, ends, strict=False)
     )

@@ -24,7 +24,7 @@ from trunkline.console.parts.fields import Fields, fill_in
 from trunkline.console.parts.formatting import LINE_FIELDS, field_name, line_title
 from trunkline.console.parts.markup import MarkupElement, html_tag, item, with_note
 from trunkline.console.parts.relative_time import format_time
-from trunkline.console.previews.confirm import draw_rest, draw_warning
+from trunkline.console.previews.confirm import draw_left_out_count, draw_warning
 from trunkline.errors import TrunklineError
 from trunkline.results.line_table import DomainImpact, JobStatus, LayerStatus, LineImpact, TableInfo, TableStatus, Used
 
@@ -32,6 +32,7 @@ MAX_FILE_SIZE = 1 << 30
 """The maximum bytes of an imported file. The command line accepts larger files."""
 
 FORMATS = ("cidr", "csv", "iptoasn", "mmdb", "xdb")
+"""The file formats that the import form offers."""
 
 T = TypeVar("T")
 
@@ -43,16 +44,19 @@ MAX_LISTED = 12
 
 
 Change = Callable[[dict[str, Json], Progress], JobStatus | Used]
-"""A function that changes the line table. It blocks, reports its progress, and raises TrunklineError.
+"""A function that changes the line table, given a dict of parameters and a callback for its progress. It blocks, and
+raises TrunklineError.
 
-With the parameter `plan`, it only returns the effects. Otherwise its parameters are `anyway` (apply in spite of failed
-safety checks), `why`, and `follows` (the table that the plan was made for).
+With the parameter `plan`, it changes nothing and returns the effects. Otherwise the parameters are `anyway` (apply in
+spite of failed safety checks), `why` (the reason), and `follows` (the number of the table that the plan was made for).
 """
 
 
 class LineTablePanel:
-    """The panel of the line table. Operators can import and remove layers and restore the previous table. `changed` is
-    called after each such change."""
+    """The panel of the line table, in which operators can import and remove layers and restore the previous table.
+
+    `changed` is called after each such change.
+    """
 
     def __init__(self, ctx: PageContext, table: TableStatus, changed: Callable[[], None]) -> None:
         self._ctx = ctx
@@ -69,7 +73,8 @@ class LineTablePanel:
             if table.made:
                 widgets.Text("p", created_text(t, table.made), "quiet")
             titles = t("Layer"), t("Contents"), t("Source"), t("Age"), t("Ranges")
-            with draw_table((*titles, "") if self._can_remove else titles, name=t("Line table"), numbers=titles[-1:]):
+            button_column = [""] if self._can_remove else []
+            with draw_table((*titles, *button_column), name=t("Line table"), numbers=[t("Ranges")]):
                 for layer in table.layers:
                     self._draw_layer(layer)
             with ui.element("div").classes("row"):
@@ -78,13 +83,13 @@ class LineTablePanel:
                     title = t("Restore the previous table")
                     restore = partial(self._confirm, title, partial(restore_previous, ctx.client))
                     ui.button(title, icon="undo", on_click=widgets.on_page(restore)).props("outline")
-            self._tested = MarkupElement("div", classes="found").props("aria-live=polite")
+            self._test_result = MarkupElement("div", classes="found").props("aria-live=polite")
 
     async def _import(self, event: events.UploadEventArguments) -> None:
         with TemporaryDirectory(prefix="trunkline-") as folder:
             path = Path(folder) / (Path(event.file.name).name or "file")
             await event.file.save(path)
-            if await _ask(self._ctx, path):
+            if await _import_with_form(self._ctx, path):
                 self._changed()
 
     async def _confirm(self, title: str, change: Change) -> None:
@@ -94,20 +99,21 @@ class LineTablePanel:
     async def _test(self) -> None:
         t = self._t
         rows = await self._ctx.call(self._ctx.client.test_resolvers)
-        wrong = [
+        wrong_resolvers = [
             item(f"{row.address} · {row.name} · {line_title(t, row.line)}: {t.reason(row.reason)}")
             for row in rows
             if not row.right
         ]
-        right = len(rows) - len(wrong)
-        text = t("{right} of {count} known resolvers are on their carrier's line.", right=right, count=len(rows))
-        self._tested.show(html_tag("p", {}, text), html_tag("ul", {}, *wrong) if wrong else "")
+        right_count = len(rows) - len(wrong_resolvers)
+        text = t("{right} of {count} known resolvers are on their carrier's line.", right=right_count, count=len(rows))
+        self._test_result.show(html_tag("p", {}, text), html_tag("ul", {}, *wrong_resolvers) if wrong_resolvers else "")
 
     def _draw_layer(self, layer: LayerStatus) -> None:
         t = self._t
         label = self._t("Remove layer {name}", name=layer.name)
         contents = ", ".join(field_name(t, field) for field in layer.speaks_of) or t("special-purpose networks")
-        source = with_note(layer.file or t("built in"), " · ".join([layer.licence, *layer.attribution]).strip(" ·"))
+        licence_note = " · ".join([layer.licence, *layer.attribution]).strip(" ·")  # the licence may be empty
+        source = with_note(layer.file or t("built in"), licence_note)
         ranges = Cell(f"{layer.v4_ranges + layer.v6_ranges:,}", "number")
         remove = partial(line_table.run_job, self._ctx.client, "DELETE", f"layers/{layer.name}")
         with draw_row(Cell(layer.name, "mono", "th"), contents, source, age_text(t, layer), ranges):
@@ -123,7 +129,7 @@ def age_text(t: Translator, layer: LayerStatus) -> str:
 
 
 def created_text(t: Translator, info: TableInfo) -> str:
-    """When, by whom and why a table was created; the built-in table has no such data."""
+    """When, by whom and why a table was created. The built-in table has no such information."""
     text = t("Created {when} by {by}", when=format_time(t, info.at), by=info.by)
     return f"{text}: {info.why}" if info.why else text
 
@@ -132,11 +138,11 @@ def restore_previous(client: Client, parameters: Mapping[str, Json], report: Pro
     """Restores the previous table. Safety checks do not apply, because the node has answered with that table before."""
     if parameters.get("plan"):
         return line_table.run_job(client, "POST", "diff", {"old": "current", "new": "previous"}, report)
-    sent = {name: parameters[name] for name in ("why", "follows")}
-    return client.read(Used, "POST", "/v1/line_table/rollback", sent)
+    query = {name: parameters[name] for name in ("why", "follows")}
+    return client.read(Used, "POST", "/v1/line_table/rollback", query)
 
 
-async def _ask(ctx: PageContext, path: Path) -> bool:
+async def _import_with_form(ctx: PageContext, path: Path) -> bool:
     """Asks how to import the file, and returns whether it was imported.
 
     The form stays open until the file is imported or the user cancels, so that wrong inputs can be corrected.
@@ -159,13 +165,18 @@ async def _ask(ctx: PageContext, path: Path) -> bool:
         fields.add("only", only.props("use-chips").classes("wide"), t("Leave empty to import all fields."))
 
         async def preview() -> bool | None:
-            typed = {"name": name.value.strip(), "line": line.value.strip()}
-            chosen = {**typed, "format": format_.value, "only": only.value}
+            options = {
+                "name": name.value.strip(),
+                "line": line.value.strip(),
+                "format": format_.value,
+                "only": only.value,
+            }
 
             def change(parameters: Mapping[str, Json], report: Progress) -> JobStatus:
-                return line_table.import_file(ctx.client, path, {**chosen, **parameters}, report)
+                return line_table.import_file(ctx.client, path, {**options, **parameters}, report)
 
-            return await confirm_change(ctx, title, change) or None
+            is_imported = await confirm_change(ctx, title, change)
+            return True if is_imported else None  # None keeps the form open
 
         return preview
 
@@ -177,28 +188,28 @@ async def confirm_change(ctx: PageContext, title: str, change: Change) -> bool:
     t = ctx.t
     with widgets.titled_dialog(title, "form-dialog") as dialog:
         dialog.props("persistent")
-        steps = _Steps(t)
+        progress = _ProgressDisplay(t)
         outcome = ui.element("div").classes("outcome")
         reason_input = ui.input(t("Reason (saved with the table)")).props("autocomplete=off").classes("wide")
         cancel_button, apply_button = widgets.dialog_buttons(dialog, t("Cancel"), t("Apply"))
 
     async def plan() -> None:
-        planned = await steps.of(ctx, partial(change, {"plan": True}))
+        planned = await progress.run(ctx, partial(change, {"plan": True}))
         if not isinstance(planned, JobStatus):
             return
         with outcome:
             draw_outcome(t, planned)
-        anyway = bool(planned.faults)
-        if anyway:
+        has_failed_checks = bool(planned.faults)
+        if has_failed_checks:
             apply_button.set_text(t("Apply in spite of failed checks")).props("color=negative")
-        apply_button.on_click(partial(use, {"anyway": anyway, "follows": planned.follows}))
+        apply_button.on_click(partial(apply, {"anyway": has_failed_checks, "follows": planned.follows}))
         for element in (reason_input, apply_button):
             element.set_visibility(True)
 
-    async def use(options: Mapping[str, Json]) -> None:
+    async def apply(options: Mapping[str, Json]) -> None:
         for element in (apply_button, cancel_button):
             element.disable()
-        result = await steps.of(ctx, partial(change, {**options, "why": reason_input.value}))
+        result = await progress.run(ctx, partial(change, {**options, "why": reason_input.value}))
         if isinstance(result, Used) or (result and result.state == "done"):
             dialog.submit(True)
             return
@@ -209,22 +220,23 @@ async def confirm_change(ctx: PageContext, title: str, change: Change) -> bool:
 
     for element in (reason_input, apply_button):
         element.set_visibility(False)
-    ui.timer(0, plan, once=True)
+    ui.timer(0, plan, once=True)  # the plan is made while the dialog is open and shows the progress
     return bool(await widgets.dialog_result(dialog))
 
 
-class _Steps:
-    """The progress of a change, and its error."""
+class _ProgressDisplay:
+    """Shows the progress of a change while it runs, and its error if it fails."""
 
     def __init__(self, t: Translator) -> None:
         self._t = t
-        self._now: tuple[str, int, int] = ("waiting", 0, 0)
+        self._progress: tuple[str, int, int] = ("waiting", 0, 0)
+        """The current step, how much of it is done, and its total."""
         self._status = widgets.Text("p", "", "quiet").props("role=status")
         self._refused = widgets.Text("p", "", "refused").props("role=alert")
         self._timer = ui.timer(PROGRESS_INTERVAL, self._show, active=False)
 
-    async def of(self, ctx: PageContext, action: Callable[[Progress], T]) -> T | None:
-        """Runs a step and returns its result; shows the error and returns None if it failed."""
+    async def run(self, ctx: PageContext, action: Callable[[Progress], T]) -> T | None:
+        """Runs `action` in a thread and returns its result. If it fails, shows the error and returns None."""
         self._timer.activate()
         try:
             return await ctx.call(action, self._report)
@@ -236,10 +248,10 @@ class _Steps:
             self._status.set_text("")
 
     def _report(self, step: str, done: int, total: int) -> None:
-        self._now = step, done, total
+        self._progress = step, done, total
 
     def _show(self) -> None:
-        step, done, total = self._now
+        step, done, total = self._progress
         percentage = f" {100 * done // total} %" if total else ""
         self._status.set_text(step_text(self._t, step) + percentage)
 
@@ -278,11 +290,12 @@ def _draw_lines(t: Translator, lines: Sequence[LineImpact]) -> None:
         return
     widgets.Text("h3", t("Clients that change lines"))
     titles = t("Line"), t("IPv4 addresses"), t("IPv6 /48 networks")
-    with draw_table(titles, name=t("Clients that change lines"), numbers=titles[-2:]):
+    with draw_table(titles, name=t("Clients that change lines"), numbers=titles[1:]):
         for row in lines[:MAX_LISTED]:
-            counts = counts_text(row.v4_gained, row.v4_lost), counts_text(row.v6_gained, row.v6_lost)
-            draw_row(Cell(line_title(t, row.line), "", "th"), *(Cell(text, "number") for text in counts))
-    draw_rest(t, len(lines) - MAX_LISTED)
+            v4_cell = Cell(counts_text(row.v4_gained, row.v4_lost), "number")
+            v6_cell = Cell(counts_text(row.v6_gained, row.v6_lost), "number")
+            draw_row(Cell(line_title(t, row.line), tag="th"), v4_cell, v6_cell)
+    draw_left_out_count(t, len(lines) - MAX_LISTED)
 
 
 def _draw_domains(t: Translator, domains: Sequence[DomainImpact]) -> None:
@@ -291,7 +304,7 @@ def _draw_domains(t: Translator, domains: Sequence[DomainImpact]) -> None:
         return
     widgets.Text("h3", t("Answers that change"))
     MarkupElement("ul", *(item(t.reason(row.reason)) for row in domains[:MAX_LISTED]))
-    draw_rest(t, len(domains) - MAX_LISTED)
+    draw_left_out_count(t, len(domains) - MAX_LISTED)
 
 
 def counts_text(gained: int, lost: int) -> str:

@@ -30,9 +30,9 @@ def draw_planned(ctx: PageContext) -> None:
     t = ctx.t
 
     def draw(maintenance: Maintenance) -> None:
-        period = " – ".join(
-            format_time(t, at.timestamp(), MINUTE_FORMAT) for at in (maintenance.starts, maintenance.ends)
-        )
+        starts = format_time(t, maintenance.starts.timestamp(), MINUTE_FORMAT)
+        ends = format_time(t, maintenance.ends.timestamp(), MINUTE_FORMAT)
+        period = f"{starts} – {ends}"
         with ui.element("li").classes("row between"):
             MarkupElement(
                 "span",
@@ -60,11 +60,13 @@ async def plan_maintenance(ctx: PageContext) -> None:
     first_page = await ctx.statuses(AddressStatus, MAX_OFFERED_NAMES, order="key")
     names = [row.name for row in first_page.rows]
 
-    def moment(field: str, typed: str | None) -> datetime:
+    def parse_input(field: str, typed: str | None) -> datetime:
+        """The time in an input, with the user's time zone. Raises DocumentError for `field` if it is invalid."""
         try:
-            return datetime.fromtimestamp(parse_time(t, typed or ""), t.zone).astimezone(t.zone)
+            timestamp = parse_time(t, typed or "")
+            return datetime.fromtimestamp(timestamp, t.zone).astimezone(t.zone)
         except (ValueError, OverflowError):
-            raise DocumentError([Problem("", field, Reason("date_and_time"))]) from None
+            raise DocumentError([Problem(place="", field=field, reason=Reason("date_and_time"))]) from None
 
     def draw(fields: Fields) -> Callable[[], Awaitable[ApplyResult]]:
         Text("p", t("The address is drained for this time. It causes no alert, unless no working server is left."))
@@ -78,10 +80,10 @@ async def plan_maintenance(ctx: PageContext) -> None:
 
         async def save() -> ApplyResult:
             if address.value in ctx.state.of_kind(Maintenance):
-                raise DocumentError([Problem("", "name", Reason("already_planned"))])
+                raise DocumentError([Problem(place="", field="name", reason=Reason("already_planned"))])
             body: Json = {"name": address.value or "", "reason": reason.value or "", "alert": alert.value}
-            body |= {field: moment(field, time_input.value).isoformat() for field, time_input in times.items()}
-            planned = read_document(Maintenance, body, lambda path: "")
+            body |= {field: parse_input(field, time_input.value).isoformat() for field, time_input in times.items()}
+            planned = read_document(Maintenance, body, locate=lambda path: "")
             return await ctx.write(ctx.client.put, planned, why=planned.reason, expected=0)
 
         return save

@@ -28,16 +28,16 @@ from trunkline.documents.words import has_words
 from trunkline.results.status import AddressStatus, ZoneStatus
 
 PATH = "/search"
-"""URL of the results, with the parameter `text`."""
+"""The path of the route that returns the results. It takes the search text in the parameter `text`."""
 
 MAX_LENGTH = 255
 """The maximum characters of the search text. No document has a longer name."""
 
 MAX_RESULTS = 20
-"""Results that are returned, the best first."""
+"""The maximum number of results. The best ones are returned."""
 
 TYPES: Mapping[str, type[ObjectStatus | ZoneStatus]] = {**STATUS_TYPES, "zone": ZoneStatus}
-"""The kinds that have pages. Equally good results are listed in this order."""
+"""Kind → type of its status rows, for the kinds that have pages. Equally good results are listed in this order."""
 
 SURROGATES = range(0xD800, 0xE000)
 """Code points that UTF-8 cannot encode."""
@@ -94,7 +94,7 @@ SCRIPT = """<script>
     document.body.classList.toggle("is-mac", /Mac|iPhone|iPad/.test(navigator.platform));
   })();
 </script>"""
-"""If Enter is pressed before the results arrive, the script opens the first result as soon as they do."""
+"""Runs the dialog. If Enter is pressed before the results arrive, the first result is opened as soon as they do."""
 
 
 def draw_search_button(t: Translator) -> None:
@@ -106,7 +106,7 @@ def draw_search_button(t: Translator) -> None:
 
 def add_search_dialog(t: Translator) -> None:
     """Adds the dialog to the page, closed."""
-    field = {
+    input_attributes = {
         "type": "search",
         "class": "input",
         "role": "combobox",
@@ -119,10 +119,12 @@ def add_search_dialog(t: Translator) -> None:
         "maxlength": str(MAX_LENGTH),
         "placeholder": t("Name, IP address, line or state"),
     }
-    results = {"id": "search-results", "role": "listbox", "aria-label": t("Results")}
-    none = html_tag("p", {"class": "none quiet", "role": "status", "hidden": "hidden"}, t("Nothing matches."))
-    dialog = {"id": "search", "aria-label": t("Search everything")}
-    ui.add_body_html(html_tag("dialog", dialog, html_tag("input", field), html_tag("div", results), none))
+    list_attributes = {"id": "search-results", "role": "listbox", "aria-label": t("Results")}
+    empty_note = html_tag("p", {"class": "none quiet", "role": "status", "hidden": "hidden"}, t("Nothing matches."))
+    text_input = html_tag("input", input_attributes)
+    result_list = html_tag("div", list_attributes)
+    dialog_attributes = {"id": "search", "aria-label": t("Search everything")}
+    ui.add_body_html(html_tag("dialog", dialog_attributes, text_input, result_list, empty_note))
     ui.add_body_html(with_nonce(SCRIPT % PATH))
 
 
@@ -144,7 +146,7 @@ def _option(index: int, result: Result) -> Markup:
 
 
 class Result(NamedTuple):
-    """`note` is the endpoint of an address, or the code of a line."""
+    """An entry in the list of results. `note` is the endpoint of an address or the code of a line, else empty."""
 
     title: str
     kind: str
@@ -160,65 +162,71 @@ class Match(NamedTuple):
 
 
 def matching_documents(reader: NodeReader, state: ConsoleState, text: str) -> list[Match]:
-    """The node's documents with that text in their name, endpoint or remark. If there are none, the documents whose
-    rows in lists show the text. Raises TrunklineError."""
+    """The node's documents that have the text in their name, endpoint or remark. Raises TrunklineError.
+
+    If there are none, returns the documents whose row in a list shows the text, for example as its state.
+    """
     text = text.strip()
     if not text:
         return []
     matches = [match for kind in TYPES for match in _containing(reader, state, kind, text)]
     filters = search_filter(text)
     if not matches and filters["mentions"]:
-        for kind, shape in STATUS_TYPES.items():
-            page = reader.statuses(state.read_at, shape, limit=MAX_RESULTS, **filters)
+        for kind, row_type in STATUS_TYPES.items():
+            page = reader.statuses(state.read_at, row_type, limit=MAX_RESULTS, **filters)
             matches += [Match(kind, row) for row in page.rows]
     return matches
 
 
 def _containing(reader: NodeReader, state: ConsoleState, kind: str, text: str) -> list[Match]:
-    """Some documents of a kind that contain the text.
+    """The first documents of a kind that contain the text.
 
-    If there are too many for one request, a second request fetches the names that begin with the text.
+    If more than MAX_RESULTS contain it, the best matches may be missing from those. So a second request fetches the
+    documents whose names begin with the text.
     """
     order = "" if kind == "zone" else "key"
     page = reader.statuses(state.read_at, TYPES[kind], limit=MAX_RESULTS, order=order, contains=text)
     rows = list(page.rows)
     if page.count > len(rows):
-        following = reader.statuses(
+        page_from_text = reader.statuses(
             state.read_at, TYPES[kind], limit=MAX_RESULTS, order=order, after=_just_before(text)
         )
-        rows = [row for row in following.rows if row.name.startswith(text)] + rows
-    distinct = {row_key(row): row for row in rows}
-    return [Match(kind, row) for row in distinct.values()]
+        rows = [row for row in page_from_text.rows if row.name.startswith(text)] + rows
+    rows_by_key = {row_key(row): row for row in rows}  # removes duplicates
+    return [Match(kind, row) for row in rows_by_key.values()]
 
 
 def _just_before(text: str) -> str:
-    """A text that sorts directly before `text`, in the order of code points."""
-    previous = ord(text[-1]) - 1
-    if previous in SURROGATES:
-        previous = SURROGATES.start - 1
-    return text[:-1] + chr(previous) + chr(sys.maxunicode)
+    """A text that sorts directly before `text` in the order of code points: "wwv" and the last code point for "www"."""
+    previous_code_point = ord(text[-1]) - 1
+    if previous_code_point in SURROGATES:
+        previous_code_point = SURROGATES.start - 1
+    return text[:-1] + chr(previous_code_point) + chr(sys.maxunicode)
 
 
 def find(
     t: Translator, state: ConsoleState, pages: Sequence[Page], text: str, documents: Iterable[Match] = ()
 ) -> list[Result]:
-    """The best results among pages, lines and the given `documents`. Without a text, the pages of the menu."""
+    """The best results among pages, lines and the given `documents`. For an empty text, the pages of the menu."""
     text = text.strip().lower()
-    offered = [page for page in pages if page.position is not None and page.is_useful(state)]
-    matching = [page for page in offered if has_words(f"{page.title} {CHINESE.get(page.title, '')}", text)]
-    page_results = [Result(t(page.title), t("Page"), "", page.path) for page in matching]
+    menu_pages = [page for page in pages if page.position is not None and page.is_useful(state)]
+    matching_pages = [page for page in menu_pages if has_words(f"{page.title} {CHINESE.get(page.title, '')}", text)]
+    page_results = [Result(t(page.title), kind=t("Page"), note="", path=page.path) for page in matching_pages]
     if not text:
         return page_results
-    best = nsmallest(MAX_RESULTS, documents, key=lambda match: (_rank(match.row.name, text), len(match.row.name)))
+    best_matches = nsmallest(
+        MAX_RESULTS, documents, key=lambda match: (_rank(match.row.name, text), len(match.row.name))
+    )
     results = [*_lines_of_client(t, text), *page_results]
-    results += [_document(t, match.kind, match.row) for match in best]
+    results += [_document(t, match.kind, match.row) for match in best_matches]
     results += _lines(t, text)
     results.sort(key=lambda result: _rank(result.title, text))
     return results[:MAX_RESULTS]
 
 
 def _rank(name: str, text: str) -> int:
-    """Equal names come first, then names that begin with the text, then the others. `text` is in lower case."""
+    """The sort key of a result: a name that equals the text comes first, then names that begin with it, then the
+    others. `text` must be in lower case."""
     name = name.lower()
     if name == text:
         return 0
@@ -232,16 +240,17 @@ def _document(t: Translator, kind: str, row: ObjectStatus | ZoneStatus) -> Resul
 
 
 def _lines(t: Translator, text: str) -> Iterator[Result]:
-    """Lines are found by their code and their name in any language."""
+    """The lines that have the text in their code, or in their English or Chinese name."""
     for code, line in t.lines.items():
         if has_words(f"{code} {line.name} {line.zh}", text):
             yield Result(t.line(code), kind_name(t, "line"), code, page_url("/lines", {"line": code}))
 
 
 def _lines_of_client(t: Translator, text: str) -> Iterator[Result]:
-    """For an IP address: the page that shows its lines."""
+    """If the text is an IP address, yields the page that shows the lines of that address."""
     try:
         address = str(ip_address(text))
     except ValueError:
         return
-    yield Result(t("Lines of {address}", address=address), t("Page"), "", page_url("/lines", {"address": address}))
+    path = page_url("/lines", {"address": address})
+    yield Result(t("Lines of {address}", address=address), kind=t("Page"), note="", path=path)

@@ -1,4 +1,4 @@
-"""What happened, newest first: reads several logs of the node as one, and searches what the console shows of them.
+"""Merges several logs of the node into one list, newest first, and searches the texts that the console shows for them.
 
 The node's logs have only codes for reasons and lines. So the search looks at the rendered texts, in all languages.
 """
@@ -24,7 +24,7 @@ from trunkline.results.logs import LoggedAlert, LoggedDelivery, LoggedMoment, Lo
 T = TypeVar("T", HistoryEntry, LoggedAlert, LoggedMoment, LoggedStatus)
 
 FIRST_BATCH_SIZE = 30
-"""Entries of a log in the first request. The number doubles with each further request."""
+"""How many entries of a log the first request asks for. The number doubles with each further request."""
 
 MAX_BATCH_SIZE = 240
 
@@ -40,7 +40,10 @@ _NOT_TEXT = re.compile(r"<i .*?</i>|<[^>]*>")
 
 @dataclass(frozen=True, slots=True)
 class Query:
-    """`logs` are the names in the API; `writes` is the history. Times are Unix times."""
+    """Which entries to read. `logs` has the names of logs in the API, or `writes` for the history of the configuration.
+
+    `text` is the search text. `since` and `until` are Unix times.
+    """
 
     logs: Collection[str]
     text: str = ""
@@ -50,9 +53,9 @@ class Query:
 
 @dataclass(frozen=True, slots=True)
 class Entry:
-    """An entry of a log. `number` is unique in its log; in the history it is the revision.
+    """An entry of a log. `number` is unique within its log; in the history, it is the revision.
 
-    `undone` are the kinds of documents that undoing the entry would change.
+    `undone` are the kinds of documents that an undo of the entry would change. Only writes have any.
     """
 
     log: str
@@ -67,15 +70,16 @@ def read_timeline(
 ) -> list[tuple[Entry, Markup]]:
     """The newest entries that match, each with its markup. Stops early once `is_wanted` returns False. Raises
     TrunklineError."""
-    logs = {"alerts": _alerts, "switches": _answers, "standings": _health, "writes": _writes}
-    entries = merge(*(logs[log](client, query) for log in query.logs), key=lambda entry: entry.at, reverse=True)
+    readers = {"alerts": _alerts, "switches": _answers, "standings": _health, "writes": _writes}
+    entries_of_logs = [readers[log](client, query) for log in query.logs]
+    entries = merge(*entries_of_logs, key=lambda entry: entry.at, reverse=True)
     other_languages = [replace(t, language=language) for language in LANGUAGES if language != t.language]
-    sought = _folded(query.text)
+    search_text = _folded(query.text)
 
     def matches(entry: Entry, markup: Markup) -> bool:
-        if not sought or sought in _text(markup):
+        if not search_text or search_text in _searchable_text(markup):
             return True
-        return any(sought in _text(entry.draw(translator)) for translator in other_languages)
+        return any(search_text in _searchable_text(entry.draw(translator)) for translator in other_languages)
 
     rows = []
     for entry in entries:
@@ -89,16 +93,18 @@ def read_timeline(
     return rows
 
 
-def _text(markup: Markup) -> str:
+def _searchable_text(markup: Markup) -> str:
     return _folded(unescape(_NOT_TEXT.sub("", markup)))
 
 
 def _folded(text: str) -> str:
-    """The text in lower case and without spaces: what is copied from the screen has other spaces than the markup."""
+    """The text in lower case and without spaces, because text that is copied from the screen is spaced differently
+    from the markup."""
     return "".join(text.casefold().split())
 
 
 def _batches(read: Callable[..., Sequence[T]], query: Query) -> Iterator[Sequence[T]]:
+    """Reads a log in growing batches, from the newest entry to the oldest."""
     before = None
     limit = FIRST_BATCH_SIZE
     while batch := read(limit=limit, before=before, since=query.since, until=query.until):
@@ -111,8 +117,8 @@ def _batches(read: Callable[..., Sequence[T]], query: Query) -> Iterator[Sequenc
 
 
 def _alerts(client: Client, query: Query) -> Iterator[Entry]:
-    """The alerts. When several logs are shown, an address's alert also stands for the alerts of its pools, as it does
-    in notifications."""
+    """The alerts. When several logs are shown, a pool's alert is left out if it only follows from alerts of the pool's
+    addresses. Notifications leave it out too."""
     is_only_log = len(query.logs) == 1
     for alerts in _batches(partial(client.log, LoggedAlert), query):
         deliveries = _deliveries(client, alerts)
@@ -126,7 +132,7 @@ def _deliveries(client: Client, alerts: Sequence[LoggedAlert]) -> defaultdict[in
     """Number of an alert → its deliveries, the oldest first."""
     deliveries: defaultdict[int, list[LoggedDelivery]] = defaultdict(list)
     if sent_at := [alert.at for alert in alerts if alert.groups]:
-        period = Query((), since=min(sent_at), until=max(sent_at) + MAX_DELIVERY_DELAY)
+        period = Query(logs=(), since=min(sent_at), until=max(sent_at) + MAX_DELIVERY_DELAY)
         read: Any = partial(client.log, LoggedDelivery)
         for batch in _batches(read, period):
             for delivery in batch:
@@ -135,7 +141,9 @@ def _deliveries(client: Client, alerts: Sequence[LoggedAlert]) -> defaultdict[in
 
 
 def _answers(client: Client, query: Query) -> Iterator[Entry]:
-    for moments in _batches(partial(client.log, LoggedMoment, first=query.text.strip() or None), query):
+    """The changes of answers. Access domains whose names contain the search text come first in each change."""
+    read = partial(client.log, LoggedMoment, first=query.text.strip() or None)
+    for moments in _batches(read, query):
         for moment in moments:
             yield Entry("switches", moment.number, moment.at, partial(event_markup.answers, moment))
 
@@ -147,18 +155,26 @@ def _health(client: Client, query: Query) -> Iterator[Entry]:
 
 
 def _writes(client: Client, query: Query) -> Iterator[Entry]:
-    """The writes. If a write has too many documents to list, a search lists the documents whose name has the text."""
+    """The writes to the configuration.
+
+    A large write has more documents than an entry lists. During a search, its entry lists the documents whose names
+    contain the search text, and not simply the first ones.
+    """
     read = partial(client.history, changes=MAX_LISTED)
     text = query.text.strip()
     for writes in _batches(read, query):
-        large = [write for write in writes if write.left_out]
-        matching: dict[int, HistoryEntry] = {}
-        if large and text:
-            matches = read(contains=text, before=large[0].revision + 1, since=large[-1].at, limit=len(writes))
-            matching = {match.revision: match for match in matches}
+        large_writes = [write for write in writes if write.left_out]
+        match_by_revision: dict[int, HistoryEntry] = {}
+        if large_writes and text:
+            newest = large_writes[0]
+            oldest = large_writes[-1]
+            matches = read(contains=text, before=newest.revision + 1, since=oldest.at, limit=len(writes))
+            match_by_revision = {match.revision: match for match in matches}
         for write in writes:
-            listed = matching.get(write.revision, write).changes if write.left_out else write.changes
+            listed_changes = write.changes
+            if write.left_out and write.revision in match_by_revision:
+                listed_changes = match_by_revision[write.revision].changes
             total = len(write.changes) + write.left_out
-            shown = replace(write, changes=listed, left_out=total - len(listed))
+            shown_write = replace(write, changes=listed_changes, left_out=total - len(listed_changes))
             undone = frozenset(change.kind for change in write.changes if change.kind in event_markup.UNDOABLE)
-            yield Entry("writes", write.revision, write.at, partial(event_markup.write, shown), undone)
+            yield Entry("writes", write.revision, write.at, partial(event_markup.write, shown_write), undone)

@@ -11,7 +11,7 @@ from trunkline.results.answers import AnswerChange
 
 
 def flow_chart(t: Translator, changes: Sequence[AnswerChange]) -> Markup:
-    """Three columns of labels with curves between them.
+    """Three columns of labels (old answers, lines, new answers), with curves that join each line to its answers.
 
     `changes` may have display names in place of line codes and endpoints.
     """
@@ -38,6 +38,7 @@ def flow_chart(t: Translator, changes: Sequence[AnswerChange]) -> Markup:
 
 
 def _distinct(answer_lists: Iterable[Sequence[str]]) -> list[str]:
+    """All answers of the lists, without duplicates, in the order of their first appearance."""
     return list(dict.fromkeys(answer for answers in answer_lists for answer in answers))
 
 
@@ -52,6 +53,7 @@ def _drawing(curves: Sequence[Markup], row_count: int) -> Markup:
 
 
 def _curve(left_row: int, right_row: int, color: str) -> Markup:
+    """An S-shaped curve from the middle of a row on the left to the middle of a row on the right."""
     start = left_row + 0.5
     end = right_row + 0.5
     return html_tag("path", {"style": f"stroke: {color}", "d": f"M0 {start}C.5 {start} .5 {end} 1 {end}"})

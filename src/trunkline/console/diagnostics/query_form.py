@@ -1,4 +1,5 @@
-"""What the diagnostic pages share: inputs for a domain name and a record type, their URL, names of addresses."""
+"""What the diagnostic pages share: the inputs for a domain name and a record type, page URLs that hold the inputs,
+and the names of the addresses in an answer."""
 
 from __future__ import annotations
 
@@ -30,14 +31,14 @@ class Question(NamedTuple):
 
 
 async def first_question(ctx: PageContext) -> Question:
-    """The question in the page's URL, or else the question for the first access domain."""
+    """The question with which a page starts: the one in its URL, or else one for the first access domain."""
     name = ctx.query.get("name", "")
-    first = Question(name, "A")
+    question = Question(name, "A")
     with suppress(TrunklineError):  # the frame reports that the node does not respond
-        page = await ctx.statuses(DomainStatus, 20, order="key", contains=name)
+        page = await ctx.statuses(DomainStatus, limit=20, order="key", contains=name)
         if matches := [row for row in page.rows if not name or row.name == name]:
-            first = Question(matches[0].name, matches[0].type)
-    return Question(first.name, ctx.query.get("type", first.type))
+            question = Question(matches[0].name, matches[0].type)
+    return Question(question.name, ctx.query.get("type", question.type))
 
 
 class QueryForm:
@@ -45,7 +46,7 @@ class QueryForm:
 
     def __init__(self, ctx: PageContext, first: Question, on_change: Callable[[], None]) -> None:
         names = [first.name] if first.name else []
-        types = [*dict.fromkeys([*TYPES, first.type])]
+        types = TYPES.copy() if first.type in TYPES else [*TYPES, first.type]
         label = ctx.t("Domain name")
         value = first.name or None
         self._name = ui.select(names, label=label, value=value, with_input=True, new_value_mode="add-unique")
@@ -79,7 +80,7 @@ class Inquiry(RefreshTask):
             self.request()
 
     async def now(self) -> None:
-        """Asks once."""
+        """Queries the node once, and shows or clears the error."""
         try:
             await self._work()
         except TrunklineError as error:
@@ -89,17 +90,17 @@ class Inquiry(RefreshTask):
 
 
 def set_page_url(path: str, parameters: Mapping[str, str]) -> None:
-    """Stores the inputs in the page's URL, so that it can be shared. Empty ones are left out."""
+    """Stores the inputs in the page's URL, so that users can share the URL. Empty inputs are left out."""
     ui.navigate.history.replace(page_url(path, parameters))
 
 
 def page_url(path: str, parameters: Mapping[str, str]) -> str:
     """The URL of a page with these parameters."""
-    with_values = {field: value for field, value in parameters.items() if value}
-    return f"{path}?{urlencode(with_values)}" if with_values else path
+    set_parameters = {field: value for field, value in parameters.items() if value}
+    return f"{path}?{urlencode(set_parameters)}" if set_parameters else path
 
 
-async def read_names(ctx: PageContext, access_domains: Iterable[str]) -> ConsoleState:
+async def read_addresses(ctx: PageContext, access_domains: Iterable[str]) -> ConsoleState:
     """A state with the addresses of these access domains, for `names_by_endpoint`. Raises TrunklineError."""
     ids = {DocumentId("access_domain", key) for key in access_domains}
     return await ctx.call(ctx.feed.reader.documents, ctx.state, ids)
@@ -111,12 +112,12 @@ def names_by_endpoint(state: ConsoleState, name: str = "", type: str = "A") -> M
     If several addresses share an endpoint, the addresses of the access domain `name`/`type` are preferred.
     """
     pools = members(state.documents.get(DocumentId("access_domain", f"{name}/{type}")))
-    used = {address.key for pool in pools for address in members(state.documents.get(pool))}
+    domain_addresses = {address.key for pool in pools for address in members(state.documents.get(pool))}
     addresses_by_endpoint: defaultdict[str, list[str]] = defaultdict(list)
     for row in state.addresses:
         addresses_by_endpoint[row.endpoint].append(row.name)
     names = {}
     for endpoint, addresses in addresses_by_endpoint.items():
-        used_addresses = [address for address in addresses if address in used]
+        used_addresses = [address for address in addresses if address in domain_addresses]
         names[endpoint] = " / ".join(used_addresses or addresses)
     return names

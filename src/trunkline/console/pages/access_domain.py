@@ -1,4 +1,5 @@
-"""The page of an access domain: a live graph of what its answers come from, and details of the selected card."""
+"""The page of an access domain: a live graph of its lines, pools, addresses and monitors, and a panel with the details
+of the selected card."""
 
 from __future__ import annotations
 
@@ -62,7 +63,8 @@ class Canvas:
         session = DraftSession(ctx, self.id, self._redraw)
         self.session = session
         titles = (t("Lines"), t("Access domain"), t("Pools"), t("Addresses"), t("Monitors"))
-        self._drawing = Drawing(t, titles, self._choose, self._dropped if ctx.may_change("access_domain") else None)
+        on_drop = self._dropped if ctx.may_change("access_domain") else None
+        self._drawing = Drawing(t, titles, self._choose, on_drop)
         self.forms = FormButtons(session)
         parts = (
             OperationButtons(session, self.id).draw,
@@ -88,18 +90,18 @@ class Canvas:
             graph = EMPTY
         self._graph = graph
         self._drawing.show(graph)
-        self._drawing.select(self._panel.id, self._path(self._panel.id))
+        self._drawing.select(self._panel.id, self._answer_path(self._panel.id))
         self._panel.show(state, graph)
 
     def _choose(self, id: DocumentId) -> None:
         card = self._graph.card(id)
         if card is not None:
             self._element.classes(add="open")
-            self._drawing.select(id, self._path(id))
+            self._drawing.select(id, self._answer_path(id))
             self._panel.open(card, self.session.state, self._graph)
 
-    def _path(self, selected: DocumentId | None) -> frozenset[DocumentId]:
-        """What the answer of the selected line comes from; empty if no line is selected."""
+    def _answer_path(self, selected: DocumentId | None) -> frozenset[DocumentId]:
+        """The cards from which the answer of the selected line comes; empty if no line is selected."""
         row = self.session.state.rows.get(self.id)
         answers = row.answers if isinstance(row, DomainStatus) else ()
         for answer in answers:
@@ -113,13 +115,14 @@ class Canvas:
         self._drawing.focus(id)
 
     def _dropped(self, dragged: DocumentId, onto: DocumentId) -> None:
-        """Moves a pool in the access domain, or an address in every pool that has both addresses."""
+        """Moves the dragged pool or address to the position of `onto`, in every list that contains both."""
         for owner in self.session.lists_with(self.id, dragged):
             if onto in members(owner):
-                self.session.change_document(with_members(owner, move_onto(members(owner), dragged, onto)))
+                reordered = move_onto(members(owner), dragged, onto)
+                self.session.change_document(with_members(owner, reordered))
 
 
-CHOSEN = (
+CHOICE_REASONS = (
     "selected",
     "first_available",
     "stays_active",
@@ -130,33 +133,37 @@ CHOSEN = (
     "share",
     "first_pool",
 )
-"""The reason codes that name a chosen pool or address. Other codes name what was not chosen."""
+"""The codes of the reasons that name a chosen pool or address. The other reasons name members that were not chosen."""
 
 
 def line_path(line: LineStatus, graph: Graph) -> frozenset[DocumentId]:
     """The cards that a line's answer comes from. Empty if the answer has no address of the graph."""
     lines, domains, _, addresses, _ = graph.columns
-    _, _, address_edges, checks = graph.edges
-    answered = {card.id for card in addresses if not set(card.facts).isdisjoint(line.answer)}
-    pools_with_answer = {edge.start for edge in address_edges if edge.end in answered}
+    _, _, address_edges, monitor_edges = graph.edges
+    # The facts of an address's card include its endpoint.
+    answered_addresses = {card.id for card in addresses if any(fact in line.answer for fact in card.facts)}
+    pools_with_answer = {edge.start for edge in address_edges if edge.end in answered_addresses}
     if not pools_with_answer:
         return frozenset()
-    chosen = {*_chosen(line.reason)}
-    pools = {pool for pool in pools_with_answer if pool.key in chosen} or pools_with_answer
-    used = {edge.end for edge in address_edges if edge.start in pools and edge.end in answered}
-    monitors = {edge.end for edge in checks if edge.start in used}
+    # Several pools can have the same address. Prefer the pools that the reason names as chosen.
+    chosen_names = set(_chosen_names(line.reason))
+    pools = {pool for pool in pools_with_answer if pool.key in chosen_names} or pools_with_answer
+    used_addresses = {edge.end for edge in address_edges if edge.start in pools and edge.end in answered_addresses}
+    monitors = {edge.end for edge in monitor_edges if edge.start in used_addresses}
     line_ids = {card.id for card in lines if card.id.key == line.line}
-    return frozenset({*line_ids, *(card.id for card in domains), *pools, *used, *monitors})
+    domain_ids = {card.id for card in domains}
+    return frozenset({*line_ids, *domain_ids, *pools, *used_addresses, *monitors})
 
 
-def _chosen(reason: Reason) -> Iterator[str]:
+def _chosen_names(reason: Reason) -> Iterator[str]:
     """The names of the chosen pools and addresses that a reason mentions."""
     parameters = dict(reason.parameters)
-    if reason.code in CHOSEN:
-        yield from filter(None, (parameters.get("name"), *parameters.get("names", ())))
+    if reason.code in CHOICE_REASONS:
+        names = (parameters.get("name"), *parameters.get("names", ()))
+        yield from (name for name in names if name)
     for inner in (*parameters.get("steps", ()), *parameters.get("shares", ())):
         if isinstance(inner, Reason):
-            yield from _chosen(inner)
+            yield from _chosen_names(inner)
 
 
 class Panel:
@@ -195,13 +202,13 @@ class Panel:
             self._facts = Text("p", classes="answer")
             self._failover = Text("p", classes="quiet")
             checks = draw_checks(t, card.id, ui.element("section"))
-            parts = () if card.id.kind == "line" else self._parts  # custom lines are not edited here
+            parts = () if card.id.kind == "line" else self._parts  # custom lines are edited on the page Lines
             self._updates = [checks, *(draw(card.id) for draw in parts)]
         self.show(state, graph)
         heading.run_method("focus")
 
     def close(self) -> None:
-        """Closes the panel and returns the keyboard focus."""
+        """Closes the panel. The callback `closed` returns the keyboard focus to the card."""
         id = self.id
         self.id = None
         self._updates = []

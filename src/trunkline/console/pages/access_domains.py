@@ -79,7 +79,7 @@ class _Filters:
         set_page_url(PATH, {name: self[name] for name in self._inputs})
         self._on_change()
 
-    def of_api(self) -> dict[str, Json]:
+    def for_api(self) -> dict[str, Json]:
         """The filters that are set, as parameters of the API."""
         texts = {name: self[name] for name in ("zone", "pool", "line", "address")}
         if texts["line"]:  # the node knows custom lines only by their codes
@@ -92,8 +92,8 @@ class _Filters:
 class _DomainTable:
     """The list of access domains, with a selection.
 
-    Normally the access domains in `_marked` are selected. With `_is_all` the marks are inverted: all access domains
-    that match the filters are selected, also on other pages, except the marked ones.
+    Normally the access domains whose keys are in `_marked` are selected. After "Select all" (`_is_all`), the marks mean
+    the opposite: every access domain that matches the filters is selected, on all pages, except the marked ones.
     """
 
     def __init__(self, ctx: PageContext) -> None:
@@ -104,8 +104,10 @@ class _DomainTable:
         self._is_all = False
         self._marked: set[str] = set()
         self._count = 0
-        self._requested: Mapping[str, Json] = {}
-        self._listed: Mapping[str, Json] = {}
+        """How many access domains match the filters, on all pages."""
+        self._requested_filters: Mapping[str, Json] = {}
+        """The filters of the latest request."""
+        self._shown_filters: Mapping[str, Json] = {}
         """The filters of the rows that are shown."""
         self._filters = _Filters(ctx, lambda: self.pages.restart())
         self._draw_bar()
@@ -119,55 +121,58 @@ class _DomainTable:
         t = self._t
         actions: dict[str, Callable[[Selection], Awaitable[bool | None]]] = {
             t("Change TTL …"): partial(change_ttl, ctx),
-            t("Replace pool …"): lambda selection: replace_pool(ctx, selection, self._listed.get("pool", "")),
+            t("Replace pool …"): lambda selection: replace_pool(ctx, selection, self._shown_filters.get("pool", "")),
             t("Enable"): partial(review_edit, ctx, enabled=True),
             t("Disable"): partial(review_edit, ctx, enabled=False),
         }
         with ui.element("div").classes("row selection-bar"):
-            self._all = ui.checkbox(value=False).props("dense").set_visibility(self._may_write)
-            self._all.on("update:model-value", self._toggle_all, [])
+            self._select_all = ui.checkbox(value=False).props("dense").set_visibility(self._may_write)
+            self._select_all.on("update:model-value", self._toggle_all, args=[])
             self._status = Text("span", classes="quiet").props("role=status")
             ui.space()
             self._buttons = []
             if self._may_write:
                 for label, action in actions.items():
                     self._buttons.append(ui.button(label, on_click=partial(self._run, action)).props("outline dense"))
-                new = ui.button(t("New access domain"), icon="add").props("dense")
-                new.on_click(lambda: open_form(ctx, "access_domain", None))
+                new_button = ui.button(t("New access domain"), icon="add").props("dense")
+                new_button.on_click(lambda: open_form(ctx, "access_domain", None))
 
     def _query(self) -> Mapping[str, Json]:
-        self._requested = self._filters.of_api()
-        return {**self._requested, "order": self._filters["order"] or "severity", "rates": True}
+        self._requested_filters = self._filters.for_api()
+        return {**self._requested_filters, "order": self._filters["order"] or "severity", "rates": True}
 
     async def update_rates(self) -> None:
-        """Reads the rows again, unless they could change their order while the user selects among them."""
-        if not (self._marked and self._filters["order"] == "queries"):
+        """Reads the rows again, except while the list is sorted by queries and has marks: new rates could then reorder
+        the rows under the user's pointer."""
+        rows_must_stay = bool(self._marked) and self._filters["order"] == "queries"
+        if not rows_must_stay:
             self.pages.request()
 
     def _show(self, page: StatusPage[DomainStatus]) -> None:
-        if self._requested != self._listed:  # new filters clear the selection, so that no hidden row stays selected
+        # New filters clear the selection, so that no hidden row stays selected.
+        if self._requested_filters != self._shown_filters:
             self._is_all = False
             self._marked = set()
-            self._listed = self._requested
+            self._shown_filters = self._requested_filters
         self._count = page.count
         self._rows.show({row_key(row): row for row in page.rows})
         self._show_selection()
 
     def _selection(self) -> Selection:
         """The selection, without marked rows that have left the list, for example because their state changed."""
-        shown = self._rows.current.keys()
-        shows_whole_list = len(shown) == self._count
-        listed = self._marked & shown if shows_whole_list else self._marked
+        shown_keys = self._rows.current.keys()
+        shows_whole_list = len(shown_keys) == self._count
+        marked_keys = self._marked & shown_keys if shows_whole_list else self._marked
         if self._is_all:
-            count = max(self._count - len(listed), 0)
-            return Selection(count, without=list(self._marked), filters=self._listed)
-        return Selection(len(listed), list(listed), filters=self._listed)
+            count = max(self._count - len(marked_keys), 0)
+            return Selection(count, without=list(self._marked), filters=self._shown_filters)
+        return Selection(len(marked_keys), list(marked_keys), filters=self._shown_filters)
 
     def _show_selection(self) -> None:
         t = self._t
         count = self._selection().count
-        self._all.set_text(t("Select all {count}", count=f"{self._count:,}"))
-        self._all.set_value(None if self._marked else self._is_all)
+        self._select_all.set_text(t("Select all {count}", count=f"{self._count:,}"))
+        self._select_all.set_value(None if self._marked else self._is_all)  # None shows the checkbox as partly selected
         if not self._may_write:
             self._status.set_text(t("Access domains: {count}", count=f"{self._count:,}"))
         else:
@@ -182,18 +187,20 @@ class _DomainTable:
         self._show_selection()
 
     def _toggle_all(self) -> None:
-        self._select(is_all=bool(self._marked) or not self._is_all, marked=set())
+        """Clears the selection if everything is selected, and otherwise selects everything."""
+        is_everything_selected = self._is_all and not self._marked
+        self._select(is_all=not is_everything_selected, marked=set())
 
     async def _run(self, action: Callable[[Selection], Awaitable[bool | None]]) -> None:
         if await action(self._selection()):
             self._select(is_all=False, marked=set())
-            focus(self._all)
+            focus(self._select_all)
 
     def _draw_row(self, key: str) -> Callable[[DomainStatus], None]:
         t = self._t
         with ui.element("tr"):
             with ui.element("th").props("scope=row"), ui.element("div"):
-                box = self._draw_checkbox(key) if self._may_write else None
+                checkbox = self._draw_checkbox(key) if self._may_write else None
                 name = MarkupElement("div")
             state_cell = MarkupElement("td")
             pools = MarkupElement("td", classes="pools")
@@ -210,9 +217,9 @@ class _DomainTable:
             ttl.set_text(str(row.ttl))
             queries = row.queries_per_second
             rate.set_text("–" if queries is None else rate_text(queries))
-            if box:
+            if checkbox:
                 is_marked = key in self._marked
-                box.set_value(not is_marked if self._is_all else is_marked)
+                checkbox.set_value(not is_marked if self._is_all else is_marked)
 
         return show
 
@@ -220,8 +227,10 @@ class _DomainTable:
         def toggle() -> None:
             self._select(is_all=self._is_all, marked=self._marked ^ {key})
 
-        box = named(ui.checkbox().props("dense"), self._t("Select {name}", name=display_name("access_domain", key)))
-        return box.on("update:model-value", toggle, [])
+        checkbox = named(
+            ui.checkbox().props("dense"), self._t("Select {name}", name=display_name("access_domain", key))
+        )
+        return checkbox.on("update:model-value", toggle, args=[])
 
 
 def _pool_links(pools: Sequence[str]) -> Markup:

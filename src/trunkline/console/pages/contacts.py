@@ -20,7 +20,7 @@ URL_FIELD = "channels.0.url"
 
 
 async def build(ctx: PageContext) -> None:
-    """Contacts are for admins only, because their URLs contain secrets."""
+    """Builds the page. Only admins see the contacts, because their URLs contain secrets."""
     if ctx.may_change(ContactGroup.kind):
         Contacts(ctx)
         ContactForm(ctx)
@@ -32,16 +32,18 @@ async def build(ctx: PageContext) -> None:
 
 
 class ContactForm:
-    """The form for a new contact. Its URL stays in this process and the node, and is never sent back to a browser."""
+    """The form for a new contact. The typed URL goes to the node, and is never sent back to a browser."""
 
     def __init__(self, ctx: PageContext) -> None:
         self._ctx = ctx
         self._t = ctx.t
         t = ctx.t
         with panel(t("New contact"), "new-contact"):
-            fields = self._fields = Fields(t)
+            fields = Fields(t)
+            self._fields = fields
             names = {code: t(service.name) for code, service in SERVICES.items()}
-            self._service = ui.radio(names, value=next(iter(names)), on_change=self._show_inputs).props("inline")
+            first_service = next(iter(names))
+            self._service = ui.radio(names, value=first_service, on_change=self._show_inputs).props("inline")
             named(self._service, t("Alert service"))
             self._hint = Text("p", "", "quiet")
             self._url = fields.text(URL_FIELD, t("URL")).on_value_change(self._follow_url)
@@ -77,11 +79,11 @@ class ContactForm:
             self._service.set_value(service)
 
     def _default_name(self) -> str:
-        """The name of the service, with a number if a contact has it already."""
+        """The name of the selected service. If a contact has that name already, a number is added: "Slack 2"."""
         name = self._t(SERVICES[self._service.value].name)
-        taken = self._ctx.state.of_kind(ContactGroup)
-        numbered = (f"{name} {number}" for number in count(2))
-        return next(candidate for candidate in chain([name], numbered) if candidate not in taken)
+        existing_groups = self._ctx.state.of_kind(ContactGroup)
+        numbered_names = (f"{name} {number}" for number in count(2))
+        return next(candidate for candidate in chain([name], numbered_names) if candidate not in existing_groups)
 
     def _group(self) -> Json:
         """The contact group for the inputs. Raises DocumentError."""
@@ -91,11 +93,12 @@ class ContactForm:
                 server = MailServer(self._server.value or "", self._user.value or "", self._password.value or "")
                 url = mail_url(typed, server)
             else:
-                url = channel_url(typed, self._secret.value if self._service.value == "dingtalk" else "")
+                signing_secret = self._secret.value if self._service.value == "dingtalk" else ""
+                url = channel_url(typed, signing_secret)
         except ValueError as error:
             reason = reason_of(error)
             field = "server" if reason.code == "no_mail_server" else URL_FIELD
-            raise DocumentError([Problem("", field, reason)]) from None
+            raise DocumentError([Problem(place="", field=field, reason=reason)]) from None
         return {
             "name": (self._name.value or "").strip() or self._default_name(),
             "channels": [{"url": url, "severity": self._severity.value}],

@@ -25,17 +25,17 @@ from trunkline.console.previews.undo import undo_revision
 from trunkline.console.timeline import Entry, Query, read_timeline
 
 BATCH_SIZE = 25
-"""Entries that are shown at first, and added on request."""
+"""How many entries are shown at first, and how many the button "Older events" adds."""
 
 MAX_SEARCH_LENGTH = 200
 """Longer search texts are cut to this many characters."""
 
 LOG_DELAY = 1.0
-"""Seconds after a change until the logs are read once more, because the node changes its answers before it logs."""
+"""Seconds after a change until the logs are read a second time: the node changes its answers first and logs later."""
 
 REREAD_PERIOD = 900.0
-"""Seconds of the most recent log entries that a search rereads after a change. Alert deliveries are retried this
-long."""
+"""When a search is repeated after a change, the entries of this many seconds before the last read are read again. They
+can still change, because the delivery of an alert is retried for this long."""
 
 SECTIONS = {"": "Overview", "alerts": "Alerts", "switches": "Answers", "standings": "Health", "writes": "Configuration"}
 """Name of the log → title of its section."""
@@ -79,13 +79,13 @@ class _Timeline:
         t = ctx.t
         self._limit = BATCH_SIZE
         self._refresh = RefreshTask(self._read)
-        self._last: _Listing | None = None
+        self._last_listing: _Listing | None = None
         self._second_read: asyncio.TimerHandle | None = None
         with ui.element("section").classes("panel"):
             with ui.element("div").classes("event-filters").props("role=search"):
                 self._search = search_input(t("Search events"), self._restart, ctx.query.get("sought", ""))
-                self._period = [ui.input(label, on_change=self._restart) for label in (t("From"), t("Until"))]
-                for field in self._period:
+                self._time_inputs = [ui.input(label, on_change=self._restart) for label in (t("From"), t("Until"))]
+                for field in self._time_inputs:
                     field.props("type=datetime-local stack-label step=1 debounce=100")
             self._status = Text("p", "", "quiet").props("aria-live=polite")
             self._rows = Rows[tuple[str, int], Row](ui.element("ol").classes("timeline"), self._draw)
@@ -94,7 +94,8 @@ class _Timeline:
                 self._more = ui.button(t("Older events"), on_click=self._show_more).props("flat").set_visibility(False)
 
     async def follow(self) -> None:
-        """Reads the first entries before the page is sent, unless a search may take long."""
+        """Reads the first entries before the page is sent, and then follows changes. With a search text, the page is
+        sent first, because a search can take long."""
         if not self._search.value:
             await self._refresh.now()
         self._ctx.on_update(self._update)
@@ -116,7 +117,7 @@ class _Timeline:
         self._refresh.request()
 
     def _query(self) -> Query:
-        since, until = map(self._time, self._period)
+        since, until = map(self._time, self._time_inputs)
         text = (self._search.value or "").strip()
         return Query(self._logs, text[:MAX_SEARCH_LENGTH], since, until)
 
@@ -131,24 +132,25 @@ class _Timeline:
         query = self._query()
         limit = self._limit
         began = time.time()
-        page = ui.context.client
-        last = self._last
-        unread = query
-        older: list[Row] = []
-        if query.text and last and (last.query, last.limit) == (query, limit):
-            since = max(query.since or 0.0, last.read_at - REREAD_PERIOD)
-            unread = replace(query, since=since)
-            older = [(entry, markup) for entry, markup in last.rows if entry.at < since]
+        browser_page = ui.context.client
+        last_listing = self._last_listing
+        query_to_read = query
+        older_rows: list[Row] = []
+        if query.text and last_listing and (last_listing.query, last_listing.limit) == (query, limit):
+            since = max(query.since or 0.0, last_listing.read_at - REREAD_PERIOD)
+            query_to_read = replace(query, since=since)
+            older_rows = [(entry, markup) for entry, markup in last_listing.rows if entry.at < since]
         elif query.text:
             self._status.set_text(self._t("Searching …"))
 
         def is_wanted() -> bool:
-            return query == self._query() and limit == self._limit and not page.is_deleted
+            return query == self._query() and limit == self._limit and not browser_page.is_deleted
 
-        newer = await self._ctx.call(read_timeline, self._ctx.client, self._t, unread, limit + 1, is_wanted)
-        if is_wanted():  # otherwise another run follows
-            self._last = _Listing(query, limit, began, newer + older)
-            self._show(self._last)
+        # One row more than the limit shows whether there are older events.
+        newer_rows = await self._ctx.call(read_timeline, self._ctx.client, self._t, query_to_read, limit + 1, is_wanted)
+        if is_wanted():  # otherwise the user has changed the query, and another run follows
+            self._last_listing = _Listing(query, limit, began, newer_rows + older_rows)
+            self._show(self._last_listing)
 
     def _show(self, listing: _Listing) -> None:
         is_filtered = listing.query != Query(self._logs)

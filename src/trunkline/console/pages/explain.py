@@ -35,7 +35,7 @@ REFUSED = State("down", "cancel", "No answer")
 
 
 async def build(ctx: PageContext) -> None:
-    """Explains the answer again after each change, unless a time in the past is given."""
+    """Builds the page. It explains the answer again after each change, unless the user asks about a past time."""
     _Explain(ctx, await first_question(ctx))
 
 
@@ -54,7 +54,7 @@ class _Explain:
             self._drawing = Drawing(t, self._titles, self._select_card)
         with panel(t("All steps")) as self._steps:
             self._rows = draw_table((t("Step"), t("Object"), t("State"), t("Reason")), name=t("All steps"))
-        self._show(False)
+        self._set_result_visible(False)
         ctx.on_update(self._update)
 
     def _draw_question(self, first: Question) -> None:
@@ -74,7 +74,7 @@ class _Explain:
         self._refused = Text("p", "", "refused").props("role=alert")
 
     def _update(self, state: ConsoleState) -> None:
-        is_about_the_past = bool(self._at.value and self._url)
+        is_about_the_past = bool(self._at.value and self._url)  # `_url` is empty until the first question was asked
         if not state.error and not is_about_the_past:
             self._refresh.request()
 
@@ -93,7 +93,7 @@ class _Explain:
         except (TrunklineError, ValueError) as error:
             self._refused.set_text(self._t.refusal(error))
             self._summary.set_text("")
-            self._show(False)
+            self._set_result_visible(False)
             return
         self._refused.set_text("")
         self._show_result(explanation)
@@ -117,7 +117,7 @@ class _Explain:
                 for card in cards:
                     if card.id.kind != "line" or card.state is SELECTED:
                         self._draw_row(title, card)
-        self._show(True)
+        self._set_result_visible(True)
 
     def _draw_row(self, step: str, card: Card) -> None:
         title = join_markup(span(card.title), html_tag("div", {"class": "answer quiet"}, " · ".join(card.facts)))
@@ -130,7 +130,7 @@ class _Explain:
             self._drawing.select(id)
             self._summary.set_text(f"{card.title}: {card.reason or self._t(card.state.label)}")
 
-    def _show(self, is_visible: bool) -> None:
+    def _set_result_visible(self, is_visible: bool) -> None:
         self._canvas.set_visibility(is_visible)
         self._link.set_visibility(is_visible)
         self._steps.set_visibility(is_visible)
@@ -141,7 +141,7 @@ def explain_graph(t: Translator, explanation: Explanation) -> Graph:
     lines = tuple(_line_card(t, explanation, line) for line in explanation.asker_lines)
     domain = _domain_card(t, explanation)
     pools = tuple(
-        _considered(t, "pool", pool, pool.chosen, tuple(map(t.line, pool.lines))) for pool in explanation.pools
+        _member_card(t, "pool", pool, pool.chosen, facts=tuple(map(t.line, pool.lines))) for pool in explanation.pools
     )
     addresses = _address_cards(t, explanation.pools)
     answer = _answer_card(t, explanation)
@@ -159,10 +159,10 @@ def explain_graph(t: Translator, explanation: Explanation) -> Graph:
 
 def _line_card(t: Translator, explanation: Explanation, line: str) -> Card:
     id = DocumentId("line", line)
-    deciding_line = explanation.line or explanation.asker_lines[0]
+    deciding_line = explanation.line or explanation.asker_lines[0]  # by default, the client's most specific line
     if line == deciding_line:
-        return Card(id, t.line(line), SELECTED, (explanation.network,))
-    return Card(id, t.line(line), NOT_SELECTED, ())
+        return Card(id, t.line(line), SELECTED, facts=(explanation.network,))
+    return Card(id, t.line(line), NOT_SELECTED, facts=())
 
 
 def _domain_card(t: Translator, explanation: Explanation) -> Card:
@@ -170,22 +170,27 @@ def _domain_card(t: Translator, explanation: Explanation) -> Card:
     reason = t.reason(explanation.reason)
     key = explanation.access_domain
     if key is None:
-        return Card(DocumentId("zone", explanation.name), explanation.chain[-1], ANSWERED, (explanation.type,), reason)
+        id = DocumentId("zone", explanation.name)
+        answering_name = explanation.chain[-1]
+        return Card(id, answering_name, ANSWERED, facts=(explanation.type,), reason=reason)
     policy = policy_name(t, explanation.policy or "")
-    return Card(DocumentId("access_domain", key), key, SELECTED, (policy,), reason)
+    return Card(DocumentId("access_domain", key), key, SELECTED, facts=(policy,), reason=reason)
 
 
 def _address_cards(t: Translator, pools: Sequence[Considered]) -> dict[str, Card]:
     """Name → card of the addresses. An address that is selected in any selected pool counts as selected."""
-    chosen = {address.name for pool in pools for address in pool.addresses if pool.chosen and address.chosen}
-    return {
-        address.name: _considered(t, "address", address, address.name in chosen, (address.endpoint or "",))
-        for pool in pools
-        for address in pool.addresses
-    }
+    chosen_pools = [pool for pool in pools if pool.chosen]
+    chosen_names = {address.name for pool in chosen_pools for address in pool.addresses if address.chosen}
+    cards = {}
+    for pool in pools:
+        for address in pool.addresses:
+            is_chosen = address.name in chosen_names
+            cards[address.name] = _member_card(t, "address", address, is_chosen, facts=(address.endpoint or "",))
+    return cards
 
 
 def _answer_card(t: Translator, explanation: Explanation) -> Card:
+    """The card of the answer. Its title is the first record, or the response code if there are no records."""
     title, *facts = explanation.answer or (explanation.rcode,)
     if explanation.ttl is not None:
         facts.append(f"TTL {explanation.ttl}")
@@ -195,7 +200,7 @@ def _answer_card(t: Translator, explanation: Explanation) -> Card:
     return Card(DocumentId("answer", explanation.name), title, state, tuple(facts), t.reason(explanation.reason))
 
 
-def _considered(t: Translator, kind: str, member: Considered, is_chosen: bool, facts: tuple[str, ...]) -> Card:
+def _member_card(t: Translator, kind: str, member: Considered, is_chosen: bool, facts: tuple[str, ...]) -> Card:
     if is_chosen:
         state = SELECTED
     elif member.available:

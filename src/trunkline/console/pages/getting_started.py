@@ -30,13 +30,13 @@ TOP_PARAMETERS = ("name", "type", "zone")
 """Parameters at the top of the form, for every scenario."""
 
 CHECK_PARAMETERS = ("protocol", "port", "path")
-"""Parameters of the health check; the form shows them after the servers. Remaining ones are under "More options"."""
+"""Parameters of the health check, which the form shows after the servers. All others are under "More options"."""
 
 OTHER_LISTS = ("nameservers", "nameserver_addresses", "weights")
 """List parameters that do not contain server addresses."""
 
 OMITTED_PARAMETERS = {"enable"}
-"""Parameters that are not in the form: enabling is the fourth step."""
+"""Parameters that are not in the form. The user enables the access domain later, in the fourth step."""
 
 SCROLL_AND_FOCUS = (
     "setTimeout(() => { const h = getHtmlElement(%d); h.scrollIntoView({block: 'start'}); h.focus() }, 60)"
@@ -54,11 +54,12 @@ async def build(ctx: PageContext) -> None:
 
 @dataclass
 class _Steps:
-    """The first three steps."""
+    """The first three steps: choose a scenario, fill in its form, and check what will be created."""
 
     ctx: PageContext
     preset: str = ""
     fields: dict[str, Callable[[], Json]] = field(default_factory=dict)
+    """Name of a parameter → function that returns the value of its input."""
 
     async def choose_preset(self, presets: Sequence[Preset]) -> None:
         t = self.ctx.t
@@ -70,31 +71,29 @@ class _Steps:
                         Text("strong", t(TITLES.get(preset.name, preset.name)))
                         Text("span", t(SUMMARIES.get(preset.name, preset.summary)), "quiet")
                     button.on("click", partial(self._choose, preset))
-        self._rest = ui.element("div")
+        self._later_steps = ui.element("div")
 
     def _choose(self, preset: Preset) -> None:
         t = self.ctx.t
         self.preset = preset.name
         self.fields = {}
         properties = Schema.of(preset.parameters).properties
-        servers = [name for name in properties if properties[name].type == "array" and name not in OTHER_LISTS]
-        more = [
-            name
-            for name in properties
-            if name not in {*TOP_PARAMETERS, *CHECK_PARAMETERS, *servers, *OMITTED_PARAMETERS}
-        ]
-        self._rest.clear()
-        with self._rest, _step(t("2. {preset}: domain name and servers", preset=t(TITLES.get(self.preset, "")))):
+        list_parameters = [name for name, schema in properties.items() if schema.type == "array"]
+        server_parameters = [name for name in list_parameters if name not in OTHER_LISTS]
+        main_parameters = (*TOP_PARAMETERS, *server_parameters, *CHECK_PARAMETERS)
+        more_parameters = [name for name in properties if name not in {*main_parameters, *OMITTED_PARAMETERS}]
+        self._later_steps.clear()
+        with self._later_steps, _step(t("2. {preset}: domain name and servers", preset=t(TITLES.get(self.preset, "")))):
             self._inputs = Fields(t)
             with ui.element("div").classes("form"):
-                for name in (*TOP_PARAMETERS, *servers, *CHECK_PARAMETERS):
+                for name in main_parameters:
                     if name in properties:
-                        self.fields[name] = _field(t, self._inputs, name, properties[name])
+                        self.fields[name] = _draw_input(t, self._inputs, name, properties[name])
             self._more = ui.expansion(t("More options")).classes("wide")
-            self._more_fields = more
+            self._more_fields = more_parameters
             with self._more, ui.element("div").classes("form"):
-                for name in more:
-                    self.fields[name] = _field(t, self._inputs, name, properties[name])
+                for name in more_parameters:
+                    self.fields[name] = _draw_input(t, self._inputs, name, properties[name])
             with ui.element("div").classes("actions"):
                 ui.button(t("Preview"), on_click=self._show_preview).props("unelevated")
             self._preview = ui.element("div")
@@ -116,11 +115,11 @@ class _Steps:
             if self._inputs.has_error(*self._more_fields):
                 self._more.open()
             return
-        created = ConsoleState(documents=stored_documents(result.documents))
-        (domain,) = created.of_kind(AccessDomain).values()
+        planned_state = ConsoleState(documents=stored_documents(result.documents))
+        (domain,) = planned_state.of_kind(AccessDomain).values()
         with self._preview, _step(t("3. Check what will be created")):
             with ui.element("ul").classes("created-documents"):
-                for (kind, key), document in created.documents.items():
+                for (kind, key), document in planned_state.documents.items():
                     with ui.element("li"):
                         Text("span", kind_name(t, kind), "quiet")
                         Text("span", display_name(kind, key))
@@ -156,7 +155,7 @@ class _Enabling:
             Text("p", t("Health checks are running. Enable the name when its servers are up."))
             rows = Rows[str, AddressStatus](ui.element("ul").classes("created-documents"), self._draw_address)
             with ui.element("div").classes("actions"):
-                self._enable = ui.button(t("Enable {name}", name=self._domain.name), on_click=self._answer)
+                self._enable = ui.button(t("Enable {name}", name=self._domain.name), on_click=self._enable_and_probe)
                 self._enable.props("unelevated")
             self._answers = ui.element("div")
 
@@ -175,7 +174,7 @@ class _Enabling:
 
         return show
 
-    async def _answer(self) -> None:
+    async def _enable_and_probe(self) -> None:
         client = self._ctx.client
         key = self._domain.key
         fetched = await self._ctx.call(client.get, "access_domain", key)
@@ -213,8 +212,8 @@ def _title(t: Translator, name: str) -> str:
     return t(FIELDS[name]) if name in FIELDS else field_label(t, name)
 
 
-def _field(t: Translator, inputs: Fields, name: str, schema: Schema) -> Callable[[], Json]:
-    """Draws the input for a parameter and returns a function that reads it. Empty means the default."""
+def _draw_input(t: Translator, inputs: Fields, name: str, schema: Schema) -> Callable[[], Json]:
+    """Draws the input for a parameter, and returns a function that reads it. An empty input stands for the default."""
     title = _title(t, name)
     default = schema.default
     control: ui.select | ui.input
@@ -227,19 +226,21 @@ def _field(t: Translator, inputs: Fields, name: str, schema: Schema) -> Callable
             example = ", ".join(map(str, default or ()))
         control = ui.input(title, placeholder=example)
     else:
-        shown = "" if name == "name" or default is None else str(default)
-        control = ui.input(title, value=shown, placeholder=str(default or ""))
+        initial_text = "" if name == "name" or default is None else str(default)
+        control = ui.input(title, value=initial_text, placeholder=str(default or ""))
     inputs.add(name, control.props("stack-label"), t(schema.description))
-    return lambda: control.value if schema.enum else _read(schema, control.value or "")
+    return lambda: control.value if schema.enum else _parse_input(schema, control.value or "")
 
 
-def _read(schema: Schema, text: str) -> Json:
-    """Splits `a, b` into a list, and `a, b; c` into a list of lists. None if there is no text."""
+def _parse_input(schema: Schema, text: str) -> Json:
+    """The value for the text of an input. For a list, `a, b` has two items; for a list of lists, `a, b; c` has two
+    lists. An empty input of any other type gives None."""
     if schema.items is None:
         return schema.read(text) or None
     text = plain_punctuation(text)
-    parts = text.split(";") if schema.items.items else text.replace(",", " ").replace(";", " ").split()
-    return [_read(schema.items, part) for part in parts if part.strip()]
+    is_list_of_lists = schema.items.items is not None
+    parts = text.split(";") if is_list_of_lists else text.replace(",", " ").replace(";", " ").split()
+    return [_parse_input(schema.items, part) for part in parts if part.strip()]
 
 
 TITLES = {

@@ -49,16 +49,16 @@ from trunkline.results.status import DomainStatus, LineStatus, StatusCount
 from trunkline.results.traffic import rate_text
 
 MAX_LISTED_LINES = 6
-"""Lines that are listed for each access domain; its own page has all of them."""
+"""How many lines are listed for each access domain. The page of the access domain lists all of them."""
 
 ROWS_PER_PAGE = 15
-"""Access domains per page. Each has several answers, and the page should load fast."""
+"""How many access domains a page of the list has. Each row has several answers, so few rows keep loading fast."""
 
 UPDATE_INTERVAL = 2.0
 """Seconds between two updates of query rates and recent changes."""
 
 MAX_COLLAPSED_INCIDENTS = 3
-"""Incidents that are shown at first: few enough to leave room for the access domains on the first screen."""
+"""How many incidents are shown at first: few enough to leave room for the access domains on the first screen."""
 
 INCIDENT_STATES = {
     "down": DOWN,
@@ -113,7 +113,7 @@ async def _draw_drafts(ctx: PageContext) -> None:
         with ui.element("p").classes("row"):
             Text("span", ctx.t("Your drafts:"))
             for path in paths:
-                _, _, key = unquote(path).split("/", 2)
+                _, _, key = unquote(path).split("/", 2)  # a path is /SECTION/KEY
                 ui.link(key, path)
 
 
@@ -129,7 +129,10 @@ UNAVAILABLE_QUERY = f"?state={UNAVAILABLE}"
 
 
 class _Figures(RefreshTask):
-    """A row of numbers: available and enabled documents, query rate, revision. They link to the lists."""
+    """A row of numbers: the query rate, how many of the enabled objects of each kind are available, and the revision.
+
+    The counts link to the lists of those objects, and the revision to the history.
+    """
 
     def __init__(self, ctx: PageContext) -> None:
         super().__init__(self._read)
@@ -180,8 +183,8 @@ class _Domains:
                 ui.space()
                 if ctx.may_change("access_domain"):
                     ui.link(t("Presets"), "/begin")
-                    new = ui.button(t("New access domain"), icon="add").props("flat dense")
-                    new.on_click(lambda: open_form(ctx, "access_domain", None))
+                    new_button = ui.button(t("New access domain"), icon="add").props("flat dense")
+                    new_button.on_click(lambda: open_form(ctx, "access_domain", None))
                 self._search = search_input(t("Search"), lambda: self.pages.restart())
             titles = t("Access domain"), t("State"), t("Answers by line"), t("Queries/s")
             body = draw_table(titles, "domains", numbers=titles[-1:])
@@ -215,20 +218,20 @@ class _Domains:
             queries = self._rates.domains.get((row.name, row.type), 0.0)
             rate.set_text("–" if self._rates.all is None else rate_text(queries))
             if row != shown:
-                before = {status.line: status.answer for status in shown.answers} if shown else {}
+                previous_answers = {status.line: status.answer for status in shown.answers} if shown else {}
                 shown = row
                 name.show(link, span(f"{row.type} · {formatting.policy_name(t, row.policy)}", "quiet block"))
                 state.show(chip(t, state_of(row)), span(t.reason(row.reason), "quiet block why"))
-                answers.show(_answer_list(t, row.answers, before))
+                answers.show(_answer_list(t, row.answers, previous_answers))
 
         return show
 
 
-def _answer_list(t: Translator, answers: Sequence[LineStatus], before: Mapping[str, Sequence[str]]) -> Markup:
-    """The answers by line. Answers that changed since the last update are highlighted."""
+def _answer_list(t: Translator, answers: Sequence[LineStatus], previous: Mapping[str, Sequence[str]]) -> Markup:
+    """The answers by line. Those that differ from `previous` (line → answer at the last update) are highlighted."""
     items = []
     for status in answers[:MAX_LISTED_LINES]:
-        has_changed = status.line in before and before[status.line] != status.answer
+        has_changed = status.line in previous and previous[status.line] != status.answer
         items.append(_answer(t, status, has_changed=has_changed))
     if left_out := len(answers) - len(items):
         items.append(item(span(t("and {count} more lines", count=left_out)), classes="quiet"))
@@ -250,18 +253,18 @@ def _answer(t: Translator, status: LineStatus, *, has_changed: bool) -> Markup:
 
 
 def _draw_changes(ctx: PageContext) -> Callable[[RecentActivity], None]:
-    """The latest changes of answers and of documents in one list. Returns the function that updates it."""
+    """Draws the latest changes of answers and of documents as one list. Returns the function that updates the list."""
     with ui.element("section").classes("panel"):
         with title_row(ctx.t("Recent changes")):
             ui.link(ctx.t("All events"), "/events")
-        listed = MarkupElement("ol", classes="recent")
-    shown: RecentActivity | None = None
+        change_list = MarkupElement("ol", classes="recent")
+    shown_activity: RecentActivity | None = None
 
     def show(activity: RecentActivity) -> None:
-        nonlocal shown
-        if activity is not shown:
-            shown = activity
-            listed.show(*_recent_rows(ctx.t, activity, int(time.time())))
+        nonlocal shown_activity
+        if activity is not shown_activity:
+            shown_activity = activity
+            change_list.show(*_recent_rows(ctx.t, activity, int(time.time())))
 
     return show
 
@@ -276,7 +279,7 @@ class _Change(NamedTuple):
 
 @lru_cache(CACHED_STATES)
 def _recent_rows(t: Translator, activity: RecentActivity, now: int) -> tuple[Markup, ...]:
-    """The rows of the list, cached for all pages that are updated in the same second."""
+    """The rows of the list. `now` is in whole seconds, so pages that are updated in the same second share a result."""
     changes = [*_switches(t, activity.switches), *(_write(t, write) for write in activity.writes)]
     newest = sorted(changes, reverse=True)[:MAX_ENTRIES]
     rows = tuple(_recent_row(t, change, now) for change in newest)
@@ -303,7 +306,8 @@ def _write(t: Translator, write: HistoryEntry) -> _Change:
 
 
 class IncidentSection(RefreshTask):
-    """Draws itself into the current element. It is hidden until the first response."""
+    """The panel with the current problems. It draws itself into the current element, and is hidden until the node's
+    first response."""
 
     def __init__(self, ctx: PageContext) -> None:
         super().__init__(self._read)
@@ -312,7 +316,7 @@ class IncidentSection(RefreshTask):
         self._shows_all = False
         with ui.element("section").classes("panel incidents").set_visibility(False) as self._section:
             self._title = Text("h2", self._t("Problems"))
-            self._fine = Text("p", self._t("No problems: everything in use is available."), "all-up")
+            self._no_problems_note = Text("p", self._t("No problems: everything in use is available."), "all-up")
             self._list = ui.element("ul").classes("incident-list")
             self._more = ui.button(on_click=self._show_all).props("flat dense")
         self._rows = Rows[DocumentId, Incident](self._list, partial(_draw_incident, ctx))
@@ -324,9 +328,10 @@ class IncidentSection(RefreshTask):
         self._section.set_visibility(state.has_domains or bool(incidents))
         for element in (self._title, self._list):
             element.set_visibility(bool(incidents))
-        self._fine.set_visibility(not incidents)
-        rest = report.count - len(incidents)
-        self._more.set_text(self._t("Show {count} more", count=rest)).set_visibility(rest > 0 and not self._shows_all)
+        self._no_problems_note.set_visibility(not incidents)
+        hidden_count = report.count - len(incidents)
+        self._more.set_text(self._t("Show {count} more", count=hidden_count))
+        self._more.set_visibility(hidden_count > 0 and not self._shows_all)
         self._rows.show({DocumentId(incident.kind, incident.name): incident for incident in incidents})
 
     def _show_all(self) -> None:
@@ -343,13 +348,15 @@ def _draw_incident(ctx: PageContext, id: DocumentId) -> Callable[[Incident], Non
         cause = MarkupElement("p", classes="incident-cause")
         effect = MarkupElement("div", classes="incident-effect")
         with ui.element("div").classes("row incident-actions"):
-            canvas = ui.button(t("Canvas")).props("outline dense")
-            drain = ui.button(t("Drain …"), on_click=on_page(partial(override_address, ctx, name)))
-            drain.props("outline dense")
-            back = ui.button(t("Put back …"), on_click=on_page(partial(put_back, ctx, name))).props("outline dense")
-            edit = ui.button(t("Edit …"), on_click=on_page(partial(open_form, ctx, *id))).props("outline dense")
-            events = ui.button(t("Events")).props("outline dense")
-            events.props["href"] = f"/events?sought={quote(name, safe='')}"
+            canvas_button = ui.button(t("Canvas")).props("outline dense")
+            drain_button = ui.button(t("Drain …"), on_click=on_page(partial(override_address, ctx, name)))
+            drain_button.props("outline dense")
+            put_back_button = ui.button(t("Put back …"), on_click=on_page(partial(put_back, ctx, name)))
+            put_back_button.props("outline dense")
+            edit_button = ui.button(t("Edit …"), on_click=on_page(partial(open_form, ctx, *id)))
+            edit_button.props("outline dense")
+            events_button = ui.button(t("Events")).props("outline dense")
+            events_button.props["href"] = f"/events?sought={quote(name, safe='')}"
 
     def show(row: Incident) -> None:
         endpoint = f" ({row.endpoint})" if row.endpoint else ""
@@ -359,13 +366,14 @@ def _draw_incident(ctx: PageContext, id: DocumentId) -> Callable[[Incident], Non
         cause.show(link, span(endpoint, "quiet"), chip(t, state), reason)
         effect.show(span(t.reason(row.effect_reason)), _details(t, row))
         may_override = ctx.may_change("override")
-        is_overridden = not row.reason.codes.isdisjoint(("set_by_hand", "forced"))
-        drain.set_visibility(may_override and row.state in ("down", "held", "degraded") and not is_overridden)
-        back.set_visibility(may_override and row.state in ("drain", "forced_down") and is_overridden)
-        edit.set_visibility(may_override and row.state == "degraded" and not is_overridden)
-        canvas.set_visibility(bool(row.examples))
+        is_overridden = "set_by_hand" in row.reason.codes or "forced" in row.reason.codes
+        drain_button.set_visibility(may_override and row.state in ("down", "held", "degraded") and not is_overridden)
+        put_back_button.set_visibility(may_override and row.state in ("drain", "forced_down") and is_overridden)
+        edit_button.set_visibility(may_override and row.state == "degraded" and not is_overridden)
+        canvas_button.set_visibility(bool(row.examples))
         if row.examples:
-            canvas.props(f'href="{formatting.object_path("access_domain", row.examples[0])}"')
+            canvas_path = formatting.object_path("access_domain", row.examples[0])
+            canvas_button.props(f'href="{canvas_path}"')
 
     return show
 
@@ -374,20 +382,19 @@ def _details(t: Translator, row: Incident) -> Markup:
     """The expandable details of an incident's effect; empty if it has no effect."""
     if not row.access_domains:
         return Markup()
-    changes = [item(_change(t, effect)) for effect in row.changes]
+    changes = [item(_effect_markup(t, effect)) for effect in row.changes]
     names = [item(html_tag("a", {"href": formatting.object_path("access_domain", key)}, key)) for key in row.examples]
-    if rest := row.access_domains - len(names):
-        names.append(item(t("and {count} more access domains", count=rest), classes="quiet"))
+    if left_out := row.access_domains - len(names):
+        names.append(item(t("and {count} more access domains", count=left_out), classes="quiet"))
     title = html_tag("summary", {}, t("Details"))
     return html_tag("details", {}, title, html_tag("ul", {}, *changes), html_tag("ul", {}, *names))
 
 
-def _change(t: Translator, effect: AnswerEffect) -> Markup:
+def _effect_markup(t: Translator, effect: AnswerEffect) -> Markup:
     lines = ", ".join(map(t.line, effect.lines))
     answers = f"{formatting.shorten_list(effect.before)} → {formatting.shorten_list(effect.after)}"
-    return html_tag(
-        "span", {}, span(f"{lines}: "), span(answers, "answer"), span(f" × {effect.access_domains}", "quiet")
-    )
+    domain_count = span(f" × {effect.access_domains}", "quiet")
+    return html_tag("span", {}, span(f"{lines}: "), span(answers, "answer"), domain_count)
 
 
 PAGE = Page("/", "Home", "home", build, position=0)

@@ -44,9 +44,8 @@ class _Table:
     def __init__(self, ctx: PageContext) -> None:
         self._ctx = ctx
         self._versions: set[str] = set()
-        """The table versions seen at the last read: in the state before the read, and in the read's result.
-
-        They can differ, because the state can be older."""
+        """The versions of the line table at the last read: the one in the feed's state, and the one that the read
+        returned. The two can differ, because the feed's state can be older."""
         self._drawn: tuple[TableStatus, TableCoverage] | None = None
         self._refresh = RefreshTask(self.read)
         self._content = ui.element("div")
@@ -61,7 +60,8 @@ class _Table:
         ctx = self._ctx
         client = self._ctx.client
         versions = {ctx.state.status.line_table} if ctx.state.status else set()
-        self._versions = set()  # so that a state that arrives during the read, or after an error, causes another read
+        # While this is empty, any new state causes another read: during this read, and after an error.
+        self._versions = set()
         try:
             table = await ctx.call(client.line_table)
             coverage = await ctx.call(client.coverage)
@@ -98,17 +98,19 @@ class LineLookup:
         """Finds the address in the input."""
         self._address.error = None
         try:
-            client = await self._ctx.call(self._ctx.client.lines_of, (self._address.value or "").strip())
+            address = (self._address.value or "").strip()
+            client_lines = await self._ctx.call(self._ctx.client.lines_of, address)
         except DocumentError as error:
             self._result.clear()
             self._address.error = "; ".join(map(self._t.problem, error.problems))
             return
         with self._result.clear():
-            draw_client_lines(self._t, client)
+            draw_client_lines(self._t, client_lines)
 
 
 def draw_client_lines(t: Translator, client: ClientLines) -> None:
-    """Draws the lines and the layers, each with the highest priority first."""
+    """Draws the lines of a client address, and the layers that contain it. Both lists begin with the highest
+    priority."""
     Text("h3", t("Lines of {address}, the most specific first", address=client.address))
     MarkupElement("ol", *(item(line_title(t, line)) for line in client.lines), classes="lines-found")
     Text("p", t("The same lines apply from {first} to {last}.", first=client.first, last=client.last), "quiet")
@@ -119,31 +121,36 @@ def draw_client_lines(t: Translator, client: ClientLines) -> None:
     titles = t("Layer"), t("Data"), t("Source text"), t("Used for"), t("Range")
     with draw_table(titles, name=title, caption=title):
         for layer in client.layers:
-            used = [span(field_name(t, field), "chip state-ok") for field in layer.holds]
+            used_fields = [span(field_name(t, field), "chip state-ok") for field in layer.holds]
             draw_row(
-                Cell(layer.layer, "mono", "th"),
+                Cell(layer.layer, "mono", tag="th"),
                 facts_text(t, layer.says) or t("special-purpose network, on no line"),
                 Cell(layer.words or "–", "quiet"),
-                join_markup(*used) if used else span(t("not used: higher layers take precedence"), "quiet"),
+                join_markup(*used_fields)
+                if used_fields
+                else span(t("not used: higher layers take precedence"), "quiet"),
                 Cell(f"{layer.first} – {layer.last}", "mono quiet"),
             )
 
 
 def facts_text(t: Translator, facts: Mapping[str, str]) -> str:
-    """{"carrier": "mobile", "province": "BJ"} as `carrier mobile, province BJ`."""
+    """The facts as text: `carrier mobile, province BJ` for {"carrier": "mobile", "province": "BJ"}."""
     return ", ".join(f"{field_name(t, field)} {value}" for field, value in facts.items())
 
 
 class Coverage:
-    """The coverage of each line, the largest first. Bars are shares of the public IPv4 space. With a `search_text`, the
-    page scrolls to this panel."""
+    """A panel with the number of addresses on each line, the largest line first.
+
+    A bar shows each line's share of the public IPv4 space. If a `search_text` is given, the page scrolls to the panel.
+    """
 
     def __init__(self, t: Translator, coverage: TableCoverage, search_text: str = "") -> None:
         self._t = t
         self._coverage = coverage
         with panel(t("Coverage")):
-            unknown = share(coverage.unknown_v4, coverage.v4)
-            Text("p", t("{share} of the public IPv4 addresses are only on the default line.", share=unknown), "quiet")
+            default_share = share(coverage.unknown_v4, coverage.v4)
+            note = t("{share} of the public IPv4 addresses are only on the default line.", share=default_share)
+            Text("p", note, "quiet")
             self._search = search_input(t("Search lines"), self._apply_search, search_text)
             titles = t("Line"), t("Share of IPv4"), t("IPv4 addresses"), t("IPv6 /48 networks")
             self._body = draw_table(titles, name=t("Coverage"), numbers=titles[-2:])
@@ -170,7 +177,7 @@ class Coverage:
 
 
 def share(part: float, whole: float) -> str:
-    """The share as a percentage with significant digits."""
+    """The share as a percentage. A share below 1 % gets two significant digits, such as `0.042 %`."""
     if not part:
         return "0 %"
     per_cent = 100 * part / whole
@@ -188,7 +195,7 @@ def draw_custom_lines(ctx: PageContext) -> None:
     def cells(line: CustomLine) -> tuple[str | Cell, ...]:
         networks = Cell(shorten_list(line.networks), "mono")
         asns = Cell(shorten_list(line.asns), "mono")
-        return Cell(line.name, "mono", "th"), line.title, networks, asns
+        return Cell(line.name, "mono", tag="th"), line.title, networks, asns
 
     def draw_actions(code: str) -> None:
         if may_write:
@@ -214,21 +221,26 @@ async def _edit_line(ctx: PageContext, code: str = "") -> None:
     t = ctx.t
 
     def draw(fields: Fields, line: CustomLine) -> Callable[[], Json]:
-        typed = {"title": fields.text("title", t("Display name"), value=line.title)}
+        inputs = {"title": fields.text("title", t("Display name"), value=line.title)}
         if not code:
             hint = t("Pools refer to the line by this code, for example office.")
-            typed["name"] = fields.text("name", t("Code"), hint=hint).props("autofocus")
+            inputs["name"] = fields.text("name", t("Code"), hint=hint).props("autofocus")
         networks = "\n".join(map(str, line.networks))
         asns = "\n".join(map(str, line.asns))
-        typed["networks"] = fields.lines("networks", t("Networks"), value=networks, hint="192.0.2.0/24, 2001:db8::/32")
-        typed["asns"] = fields.lines("asns", t("AS numbers"), value=asns, hint="64500")
-        return lambda: document_of({"name": code, **{field: control.value or "" for field, control in typed.items()}})
+        inputs["networks"] = fields.lines("networks", t("Networks"), value=networks, hint="192.0.2.0/24, 2001:db8::/32")
+        inputs["asns"] = fields.lines("asns", t("AS numbers"), value=asns, hint="64500")
+
+        def read() -> Json:
+            texts = {field: text_input.value or "" for field, text_input in inputs.items()}
+            return document_of({"name": code, **texts})
+
+        return read
 
     await edit_document(ctx, CustomLine, code, t("New line"), draw, t("Review and apply"), "form-dialog")
 
 
 def document_of(typed: Mapping[str, str]) -> dict[str, Any]:
-    """The document for the inputs: one network or AS number per line, or several separated by commas."""
+    """The custom line for the texts of the inputs. Networks and AS numbers are separated by line breaks or commas."""
     return {
         "name": typed["name"].strip(),
         "title": typed["title"].strip(),

@@ -21,7 +21,7 @@ from trunkline.console.previews.confirm import confirm_by_name
 from trunkline.results.nodes import Member
 
 UPDATE_INTERVAL = 2.0
-"""Seconds between two reads: contact with a node may end while no document changes."""
+"""Seconds between two reads. The page polls, because a node can become unreachable without any change of documents."""
 
 UNREACHABLE = State("down", "cancel", "Unreachable")
 HELD_BACK = State("down", "cancel", "Held back")
@@ -32,7 +32,7 @@ ROLES = {"primary": "Primary", "replica": "Replica", "equal": "Equal"}
 
 
 async def build(ctx: PageContext) -> None:
-    """Admins can promote a replica, and remove a node that is gone."""
+    """Builds the page, on which admins can promote a replica and remove a node that is gone."""
     refresh = RefreshTask(_Nodes(ctx).read)
     ctx.on_update(lambda state: refresh.request())
     ctx.run_every(UPDATE_INTERVAL, refresh.now)
@@ -52,7 +52,7 @@ class _Nodes:
             )
 
     async def read(self) -> None:
-        """Shows the present state."""
+        """Reads the nodes and shows their state."""
         nodes = await self._ctx.call(self._ctx.client.nodes)
         self._states = node_states(nodes)
         by_urgency = sorted(nodes, key=lambda node: (urgency(self._states[node.name]), node.name))
@@ -61,10 +61,10 @@ class _Nodes:
     def _cells(self, node: Member) -> tuple[str | Cell, ...]:
         t = self._t
         state = self._states[node.name]
-        newest = max(other.published for other in self._table.current.values())
+        newest_revision = max(other.published for other in self._table.current.values())
         return (
             Cell(node.name, "name"),
-            with_note(chip(t, state), explain(t, node, state, newest)),
+            with_note(chip(t, state), explain(t, node, state, newest_revision)),
             t(ROLES[node.role]),
             str(node.published),
             _answers_text(t, node, state),
@@ -87,9 +87,8 @@ class _Nodes:
 
     async def _promote(self, name: str) -> None:
         t = self._t
-        primary = next(
-            (node for node in self._table.current.values() if node.role == "primary" and node.reachable), None
-        )
+        nodes = self._table.current.values()
+        primary = next((node for node in nodes if node.role == "primary" and node.reachable), None)
         if primary:
             warning = t("It takes over from {primary}, which then follows it. No change is lost.", primary=primary.name)
         else:
@@ -110,19 +109,21 @@ def node_states(rows: Sequence[Member]) -> dict[str, State]:
     A node at the newest revision has the state DIFFERS if its answers differ from those of most nodes at that revision.
     In a tie, the primary decides.
     """
-    newest = max((node.published for node in rows), default=0)
-    by_role = sorted(rows, key=lambda node: node.role != "primary")
-    digests = Counter(node.digest for node in by_role if node.published == newest and node.digest)
-    usual = digests.most_common(1)[0][0] if digests else ""
+    newest_revision = max((node.published for node in rows), default=0)
+    primary_first = sorted(rows, key=lambda node: node.role != "primary")  # in a tie, Counter prefers the first digest
+    digests = Counter(node.digest for node in primary_first if node.published == newest_revision and node.digest)
+    usual_digest = ""
+    if digests:
+        [(usual_digest, _)] = digests.most_common(1)
 
     def state(row: Member) -> State:
         if not row.reachable:
             return UNREACHABLE
         if row.rollout == "held":
             return HELD_BACK
-        if row.published < newest:
+        if row.published < newest_revision:
             return BEHIND
-        return DIFFERS if row.digest not in ("", usual) else UP
+        return DIFFERS if row.digest and row.digest != usual_digest else UP
 
     return {node.name: state(node) for node in rows}
 
@@ -133,18 +134,18 @@ def _answers_text(t: Translator, node: Member, state: State) -> str:
     return t("Same") if state is UP and node.digest else "–"
 
 
-def explain(t: Translator, node: Member, state: State, newest: int) -> str:
-    """A sentence below the state; empty if there is nothing to add."""
+def explain(t: Translator, node: Member, state: State, newest_revision: int) -> str:
+    """The sentence that is shown below a node's state; empty if there is nothing to add."""
     if state is DIFFERS:
         return t("This node answers differently from the others at the same revision. See its log.")
     if state is BEHIND and not node.because:
-        return t("{count} revisions behind", count=newest - node.published)
+        return t("{count} revisions behind", count=newest_revision - node.published)
     return node.because
 
 
-def _has_others(state: ConsoleState) -> bool:
+def _has_several_nodes(state: ConsoleState) -> bool:
     node_locations = [location for location in state.locations if location.node]
     return len(node_locations) > 1
 
 
-PAGE = Page("/nodes", "Nodes", "hub", build, position=40, group=Group.ADMINISTRATION, is_useful=_has_others)
+PAGE = Page("/nodes", "Nodes", "hub", build, position=40, group=Group.ADMINISTRATION, is_useful=_has_several_nodes)

@@ -15,7 +15,7 @@ from trunkline.console.diagnostics.query_form import page_url, set_page_url
 from trunkline.console.drafts.draft import USER_KINDS
 from trunkline.console.drafts.session import DraftSession, Update
 from trunkline.console.forms.dialog import open_form
-from trunkline.console.health import find_cell, latencies, location_names, milliseconds
+from trunkline.console.health import latencies, location_names, milliseconds, worst_result
 from trunkline.console.i18n import Translator
 from trunkline.console.labels.layout import NEW_LABELS
 from trunkline.console.object_sections import SECTIONS, reason_text
@@ -39,7 +39,8 @@ LATENCIES_INTERVAL = 2.0
 
 
 UNAVAILABLE = "unavailable"
-"""The filter for objects that are enabled but not available, for any reason. The other filters are state codes."""
+"""The code of the filter for objects that are enabled but not available, for any reason. The codes of the other
+filters are those of states."""
 
 
 class StateFilter(NamedTuple):
@@ -77,19 +78,20 @@ STATES = {"monitor": MONITOR_STATES, "pool": POOL_STATES, "address": ADDRESS_STA
 
 
 async def build_list(ctx: PageContext, kind: str) -> None:
-    """The list; later changes update it in place."""
+    """Builds the list of a kind's objects; later changes update it in place."""
     with ui.element("section").classes("panel"):
         table = ObjectTable(ctx, kind)
     await table.pages.follow(ctx)
 
 
 async def build_object(ctx: PageContext, kind: str) -> None:
-    """The page of one object; later changes update it in place."""
+    """Builds the page of one object; later changes update it in place."""
     await ObjectPage(ctx, kind).session.start()
 
 
 class ObjectPage:
-    """Draws itself into the current element. The sections are drawn as soon as the object exists."""
+    """The page of a pool, an address or a monitor. It draws itself into the current element, and draws its sections as
+    soon as the object exists."""
 
     def __init__(self, ctx: PageContext, kind: str) -> None:
         self._ctx = ctx
@@ -150,20 +152,21 @@ class ObjectPage:
                 ui.button(t("Edit …"), icon="edit", on_click=lambda: open_form(ctx, *id)).props("dense")
                 ui.button(t("Rename …"), on_click=lambda: rename_object(ctx, id)).props("outline dense")
                 if id.kind in ("pool", "address"):
-                    users = ui.button(t("Its access domains")).props("outline dense")
-                    users.props["href"] = page_url("/domains", id.as_filter())
+                    domains_button = ui.button(t("Its access domains")).props("outline dense")
+                    domains_button.props["href"] = page_url("/domains", id.as_filter())
             return OperationButtons(self.session).draw(self._id)
 
 
 def _override_note(t: Translator, override: OverrideStatus | None) -> Iterator[Markup]:
-    """When an operator's override of an address ends, and when the clients of a drained address have left."""
+    """Notes on the override of an address: when a drained address has expired from caches, and when the override
+    ends."""
     if override and override.state == "drain":
         if override.drained_at is None:
             names = shorten_list([display_name("access_domain", key) for key in override.still_answered])
             text = span(t("still in the answers of {names}, because nothing else is available", names=names))
         else:
-            before = t("leaves caches in {count} s", count="{count}")
-            text = countdown(before, override.drained_at, t("no longer in caches: it can be shut down"))
+            countdown_text = t("leaves caches in {count} s", count="{count}")  # the countdown fills in the count
+            text = countdown(countdown_text, override.drained_at, t("no longer in caches: it can be shut down"))
         yield html_tag("strong", {}, text)
     if override and override.expires:
         yield span(t("ends at {when}", when=format_time(t, override.expires)), "block")
@@ -187,13 +190,15 @@ async def rename_object(ctx: PageContext, id: DocumentId) -> None:
         name_input.on("keydown.enter", fields.submit)
         return rename
 
-    if renamed := await fill_in(ctx, t("Rename {name}", name=name), t("Rename"), draw):
-        leave_page(object_path(kind, renamed))
+    if new_name := await fill_in(ctx, t("Rename {name}", name=name), t("Rename"), draw):
+        leave_page(object_path(kind, new_name))
 
 
 class ObjectTable:
-    """The list of a kind. Only the rows of the current page are read. The filters start with the parameters `state` and
-    `search` of the page's URL."""
+    """The list of the objects of one kind. Only the rows of the current page are read.
+
+    The initial values of the filters are the parameters `state` and `search` of the page's URL.
+    """
 
     def __init__(self, ctx: PageContext, kind: str) -> None:
         self._ctx = ctx
@@ -208,21 +213,20 @@ class ObjectTable:
         self._empty_note = Text("p", "", "quiet")
         self.pages = StatusPager(ctx, STATUS_TYPES[kind], self._show, self._filters)
         if kind == "address":
-            ctx.run_every(LATENCIES_INTERVAL, self._measure)
+            ctx.run_every(LATENCIES_INTERVAL, self._read_latencies)
         if kind != "monitor":
-            ctx.run_every(LOADS_INTERVAL, self._count)
+            ctx.run_every(LOADS_INTERVAL, self._read_loads)
 
     def _draw_filters(self) -> None:
         t = self._t
         query = self._ctx.query
         states = {code: t(state.label) for code, state in STATES[self._kind].items()}
-        chosen = query.get("state", "")
+        requested_state = query.get("state", "")
+        initial_state = requested_state if requested_state in states else ""
         with ui.element("div").classes("object-filters").props("role=search"):
-            self._text = search_input(t("Search"), self._apply_filters, query.get("search", ""))
-            self._code = ui.select(
-                states, label=t("State"), value=chosen if chosen in states else "", on_change=self._apply_filters
-            )
-            self._code.props("dense outlined").classes("search")
+            self._search = search_input(t("Search"), self._apply_filters, query.get("search", ""))
+            self._state_select = ui.select(states, label=t("State"), value=initial_state, on_change=self._apply_filters)
+            self._state_select.props("dense outlined").classes("search")
             if self._ctx.may_change(self._kind):
                 ui.space()
                 ui.button(t(NEW_LABELS[self._kind]), icon="add", on_click=self._create)
@@ -232,12 +236,12 @@ class ObjectTable:
             leave_page(object_path(self._kind, name))
 
     def _apply_filters(self) -> None:
-        set_page_url(OBJECT_PATHS[self._kind], {"state": self._code.value, "search": self._text.value or ""})
+        set_page_url(OBJECT_PATHS[self._kind], {"state": self._state_select.value, "search": self._search.value or ""})
         self.pages.restart()
 
     def _filters(self) -> Mapping[str, Json]:
-        state_filter = STATES[self._kind][self._code.value]
-        return {**search_filter(self._text.value), **state_filter.parameters}
+        state_filter = STATES[self._kind][self._state_select.value]
+        return {**search_filter(self._search.value), **state_filter.parameters}
 
     def _show(self, page: StatusPage[ObjectStatus]) -> None:
         self._page_rows = page.rows
@@ -246,14 +250,14 @@ class ObjectTable:
         self._empty_note.set_text(self._t("Nothing has that name and state.") if is_filtered else self._t("None yet."))
         self._draw()
 
-    async def _measure(self) -> None:
+    async def _read_latencies(self) -> None:
         """Reads the latencies of the addresses on the current page."""
         if self._page_rows:
             names = [row.name for row in self._page_rows]
             self._latencies = latencies(await self._ctx.call(self._ctx.client.checks, names, last=1))
             self._draw()
 
-    async def _count(self) -> None:
+    async def _read_loads(self) -> None:
         """Reads the queries per second."""
         loads = await self._ctx.call(self._ctx.client.loads)
         listed_loads = loads.pools if self._kind == "pool" else loads.addresses
@@ -291,18 +295,18 @@ class ObjectTable:
             Cell(with_note(link, summary(t, row)), tag="th"),
             join_markup(chip(t, state), span(reason, "quiet block why")),
         ]
-        cells += [Cell(self._check(row, location), title=location) for location in self._locations or ()]
+        cells += [Cell(self._location_cell(row, location), title=location) for location in self._locations or ()]
         if self._kind != "monitor":
             cells.append(self._rate(row.name))
-        cells.append(Cell(_users(self._kind, row), title=t("Used by")))
+        cells.append(Cell(_referrer_links(self._kind, row), title=t("Used by")))
         return cells
 
     def _rate(self, name: str) -> Markup:
         return Markup() if self._loads is None else rate_markup(self._t, self._loads.get(name) or Load(name, 0))
 
-    def _check(self, row: ObjectStatus, location: str) -> Markup:
-        """The worst result of the checks at a location, the latency, and since when."""
-        worst = find_cell(row, location) if isinstance(row, AddressStatus) else None
+    def _location_cell(self, row: ObjectStatus, location: str) -> Markup:
+        """The cell for an address at a location: its worst check result, its latency, and the age of that result."""
+        worst = worst_result(row, location) if isinstance(row, AddressStatus) else None
         if worst is None:
             return span("–", "quiet")
         latency = span(milliseconds(self._latencies.get((row.name, location))), "latency")
@@ -310,12 +314,12 @@ class ObjectTable:
         return join_markup(chip(self._t, worst.state), latency, since)
 
 
-def _users(kind: str, row: ObjectStatus) -> Markup:
-    """Links to some documents that use the object, and the number of the others."""
-    user_kind = USER_KINDS[kind]
+def _referrer_links(kind: str, row: ObjectStatus) -> Markup:
+    """Links to the first documents that use the object, and the number of the others."""
+    referrer_kind = USER_KINDS[kind]
     referrers = NO_REFERRERS if isinstance(row, DomainStatus) else row.referrers
     parts = [
-        html_tag("a", {"class": "item", "href": object_path(user_kind, key)}, display_name(user_kind, key))
+        html_tag("a", {"class": "item", "href": object_path(referrer_kind, key)}, display_name(referrer_kind, key))
         for key in referrers.some
     ]
     if left_out := referrers.count - len(parts):
@@ -324,7 +328,7 @@ def _users(kind: str, row: ObjectStatus) -> Markup:
 
 
 def summary(t: Translator, row: ObjectStatus) -> str:
-    """The settings that matter most, for lists."""
+    """The most important settings of an object, as the text below its name in a list."""
     if isinstance(row, AddressStatus):
         return row.endpoint
     if isinstance(row, MonitorStatus):
@@ -343,7 +347,7 @@ def _pages(kind: str, list_title: str, object_title: str, icon: str, position: i
 
 
 PAGES = (
-    *_pages("pool", "Pools", "Pool", "workspaces", 10),
-    *_pages("address", "Addresses", "Address", "computer", 11),
-    *_pages("monitor", "Monitors", "Monitor", "monitor_heart", 12),
+    *_pages("pool", "Pools", "Pool", icon="workspaces", position=10),
+    *_pages("address", "Addresses", "Address", icon="computer", position=11),
+    *_pages("monitor", "Monitors", "Monitor", icon="monitor_heart", position=12),
 )

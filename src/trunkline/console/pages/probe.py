@@ -1,6 +1,6 @@
 """The page Probe: queries the DNS port for each line and highlights answers that changed.
 
-Lines with the same answer for the same reason share a row, which lists them when it is opened.
+Lines that get the same answer for the same reason share one row. The user can expand the row to see those lines.
 """
 
 from __future__ import annotations
@@ -32,14 +32,14 @@ ROWS_PER_PAGE = 50
 
 
 class SameAnswer(NamedTuple):
-    """Lines with the same answer, and their previous answer if it changed."""
+    """The rows of lines that get the same answer. `previous` is their earlier answer; None if it has not changed."""
 
     rows: Sequence[ProbeRow]
     previous: str | None
 
 
 async def build(ctx: PageContext) -> None:
-    """There are two views, by line and by region. Only the visible one sends queries."""
+    """Builds the page, which has two views: by line and by region. The regions are queried only while visible."""
     _Probe(ctx, await first_question(ctx))
 
 
@@ -48,22 +48,24 @@ class _Probe:
         self._ctx = ctx
         self._t = ctx.t
         t = ctx.t
-        self._before = ProbeRun()
+        self._baseline = ProbeRun()
         self._compared: tuple[str, str] | None = None
-        """The name and type that were queried for `_before`; None if the next run starts a new comparison."""
+        """The name and type that were queried for `_baseline`, the run with which later runs are compared. None if the
+        next run starts a new comparison."""
         with ui.element("div").classes("panel"):
             with ui.element("div").classes("row query-row"):
                 self._question = QueryForm(ctx, question, self._start)
                 ui.button(t("Query again"), icon="refresh", on_click=self._start)
-                repeated = ui.switch(t("Repeat every {count} s", count=int(REPEAT_INTERVAL)))
+                repeat_switch = ui.switch(t("Repeat every {count} s", count=int(REPEAT_INTERVAL)))
             self._status = Text("p", t("Querying …"), "quiet message").props("role=status")
             self._inquiry = Inquiry(ctx, self._ask)
-            repeated.bind_value_to(ui.timer(REPEAT_INTERVAL, self._inquiry.request, active=False), "active")
+            repeat_timer = ui.timer(REPEAT_INTERVAL, self._inquiry.request, active=False)
+            repeat_switch.bind_value_to(repeat_timer, "active")
         with ui.tabs().props("align=left no-caps") as tabs:
             by_line = ui.tab("lines", t("By line"), icon="table_rows")
             by_region = ui.tab("places", t("By region"), icon="grid_on")
-        first = "places" if ctx.query.get("view") == "places" else "lines"
-        with ui.tab_panels(tabs, value=first).classes("panel views").props("keep-alive") as self._views:
+        initial_view = "places" if ctx.query.get("view") == "places" else "lines"
+        with ui.tab_panels(tabs, value=initial_view).classes("panel views").props("keep-alive") as self._views:
             with ui.tab_panel(by_line):
                 search_field = ui.input(t("Find a line")).props("outlined dense clearable type=search")
                 self._table = LineTable(t)
@@ -94,45 +96,46 @@ class _Probe:
         rows = await self._ctx.call(self._ctx.client.probe, name, type)
         run = ProbeRun({row.line: row for row in rows}, revision, time.time())
         if (name, type) != self._compared:
-            self._before = run
+            self._baseline = run
             self._compared = name, type
         self._show(run)
 
-    def _show(self, now: ProbeRun) -> None:
+    def _show(self, run: ProbeRun) -> None:
         t = self._t
-        changed = len([row for row in now.rows.values() if self._before.previous_answer(row, now.revision) is not None])
-        since = format_time(t, self._before.at, "%H:%M:%S")
-        lines = t("{count} lines queried through the DNS port", count=len(now.rows))
-        changes = (
-            t("{count} answers changed since {time}", count=changed, time=since)
-            if changed
-            else t("no changes since {time}", time=since)
-        )
+        previous_answers = [self._baseline.previous_answer(row, run.revision) for row in run.rows.values()]
+        changed_count = sum(answer is not None for answer in previous_answers)
+        since = format_time(t, self._baseline.at, "%H:%M:%S")
+        lines = t("{count} lines queried through the DNS port", count=len(run.rows))
+        if changed_count:
+            changes = t("{count} answers changed since {time}", count=changed_count, time=since)
+            self._status.classes(add="has-changes")
+        else:
+            changes = t("no changes since {time}", time=since)
+            self._status.classes(remove="has-changes")
         self._status.set_text(f"{lines} · {changes}")
-        self._status.classes(add="has-changes" if changed else "", remove="" if changed else "has-changes")
-        self._table.show(now, self._before)
+        self._table.show(run, self._baseline)
 
 
 class LineTable:
-    """Rows are updated in place, and redrawn only if their lines change."""
+    """The table of answers by line. A row is updated in place, and is redrawn only if its set of lines changes."""
 
     def __init__(self, t: Translator) -> None:
         self._t = t
-        self._now = ProbeRun()
-        self._before = ProbeRun()
+        self._run = ProbeRun()
+        self._baseline = ProbeRun()
         self._search_text = ""
         with ui.element("div").classes("scroll"), ui.element("table").classes("plain probe"):
             Text("caption", t("Answers by line"), "visually-hidden")
             titles = t("Line"), t("Client"), t("Answer"), t("Reason"), t("TTL"), t("ECS scope"), t("ms")
             draw_titles(titles, numbers=titles[-3:])
-            self._rows = TableRows[object, SameAnswer](ui.element("tbody"), self._cells, draw=_follow_change)
+            self._rows = TableRows[object, SameAnswer](ui.element("tbody"), self._cells, draw=_highlight_changes)
         self._pager = ListPager[SameAnswer](t, self._show_page, ROWS_PER_PAGE)
         self._empty_note = Text("p", t("No matching lines."), "quiet").set_visibility(False)
 
-    def show(self, now: ProbeRun, before: ProbeRun) -> None:
-        """Shows the results and highlights answers that differ from `before`."""
-        self._now = now
-        self._before = before
+    def show(self, run: ProbeRun, baseline: ProbeRun) -> None:
+        """Shows the results of `run`, and highlights the answers that differ from those of `baseline`."""
+        self._run = run
+        self._baseline = baseline
         self._draw()
 
     def search(self, text: str) -> None:
@@ -141,12 +144,14 @@ class LineTable:
         self._draw(restart=True)
 
     def _draw(self, *, restart: bool = False) -> None:
-        matches = [row for row in self._now.rows.values() if has_words(self._row_text(row), self._search_text)]
-        before = {row.line: self._before.previous_answer(row, self._now.revision) for row in matches}
+        matches = [row for row in self._run.rows.values() if has_words(self._row_text(row), self._search_text)]
+        previous_by_line = {row.line: self._baseline.previous_answer(row, self._run.revision) for row in matches}
         # The default line comes first in its group, because it describes the group best.
-        groups = [sorted(group, key=lambda row: row.line != "default") for group in same_answers(matches, before)]
-        self._pager.show([SameAnswer(group, before[group[0].line]) for group in groups], restart=restart)
-        self._empty_note.set_visibility(bool(self._now.rows) and not matches)
+        groups = [
+            sorted(group, key=lambda row: row.line != "default") for group in same_answers(matches, previous_by_line)
+        ]
+        self._pager.show([SameAnswer(group, previous_by_line[group[0].line]) for group in groups], restart=restart)
+        self._empty_note.set_visibility(bool(self._run.rows) and not matches)
 
     def _row_text(self, row: ProbeRow) -> str:
         words = (
@@ -163,12 +168,14 @@ class LineTable:
 
     def _cells(self, group: SameAnswer) -> tuple[Cell, ...]:
         t = self._t
-        rows, before = group
+        rows, previous_answer = group
         row = rows[0]
         scopes = {member.scope for member in rows}
-        previous = "" if before is None else t("was {answer}", answer=before or t("no records"))
+        previous = "" if previous_answer is None else t("was {answer}", answer=previous_answer or t("no records"))
         answer = join_markup(span(answer_text(row) or t("no records"), "answer"), span(previous, "previous"))
-        longest = max((member.milliseconds for member in rows if member.milliseconds is not None), default=None)
+        max_milliseconds = max(
+            (member.milliseconds for member in rows if member.milliseconds is not None), default=None
+        )
         return (
             Cell(_line_names(t, [member.line for member in rows]), tag="th"),
             Cell("" if len(rows) > 1 else row.asker, "mono", title=t("Client")),
@@ -176,7 +183,7 @@ class LineTable:
             Cell(t.reason(row.reason), "because"),
             Cell("" if row.ttl is None else str(row.ttl), "number", title=t("TTL")),
             Cell("" if row.scope is None or len(scopes) > 1 else f"/{row.scope}", "number", title=t("ECS scope")),
-            Cell("" if longest is None else f"{longest:.1f}", "number", title=t("ms")),
+            Cell("" if max_milliseconds is None else f"{max_milliseconds:.1f}", "number", title=t("ms")),
         )
 
 
@@ -189,31 +196,33 @@ def _line_names(t: Translator, lines: Sequence[str]) -> Markup:
     return join_markup(span(title), html_tag("details", {}, more, span(", ".join(others), "line-names"), codes))
 
 
-def _follow_change(key: object) -> Callable[[SameAnswer], object]:
-    """Highlights the current row while its answer differs from the previous one."""
+def _highlight_changes(key: object) -> Callable[[SameAnswer], object]:
+    """Returns a function that highlights the row being drawn for as long as its answer differs from the earlier one."""
     row = ui.context.slot.parent
     return lambda group: row.classes(replace="" if group.previous is None else "updated")
 
 
 @dataclass(frozen=True, slots=True)
 class ProbeRun:
-    """The results of one probe by line, the revision that answered, and the time (Unix time)."""
+    """The results of one probe (line → row), the revision from which the node answered, and the Unix time."""
 
     rows: Mapping[str, ProbeRow] = field(default_factory=dict)
     revision: int = 0
     at: float = 0.0
 
     def previous_answer(self, row: ProbeRow, revision: int) -> str | None:
-        """The answer in this run if it differs from that in `row`, else None.
+        """The answer that the line of `row` got in this run, if that differs from the answer in `row`; else None.
+
+        `row` is from a later run, which was answered from `revision`.
 
         A different address with the same reason and revision comes from rotation or weights and does not count as a
         change.
         """
-        before = self.rows.get(row.line)
-        if before is None or answer_text(before) == answer_text(row):
+        earlier_row = self.rows.get(row.line)
+        if earlier_row is None or answer_text(earlier_row) == answer_text(row):
             return None
-        same_reason = before.reason == row.reason and before.rcode == row.rcode
-        return None if same_reason and revision == self.revision else answer_text(before)
+        same_reason = earlier_row.reason == row.reason and earlier_row.rcode == row.rcode
+        return None if same_reason and revision == self.revision else answer_text(earlier_row)
 
 
 def same_answers(rows: Iterable[ProbeRow], before: Mapping[str, str | None]) -> list[list[ProbeRow]]:
@@ -223,7 +232,8 @@ def same_answers(rows: Iterable[ProbeRow], before: Mapping[str, str | None]) -> 
     """
     groups: dict[Hashable, list[ProbeRow]] = {}
     for row in rows:
-        groups.setdefault((answer_text(row), row.reason, row.ttl, before.get(row.line)), []).append(row)
+        group_key = (answer_text(row), row.reason, row.ttl, before.get(row.line))
+        groups.setdefault(group_key, []).append(row)
     return list(groups.values())
 
 

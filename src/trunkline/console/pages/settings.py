@@ -43,14 +43,15 @@ EXAMPLE_URL = "https://ns1.example.com:8443"
 """Shown instead of the node's URL if that URL works only on the node's own machine."""
 
 LOCAL_TOKEN = "local"
-"""The token in the state folder. It cannot be revoked here, because the node would create it again."""
+"""The name of the token in the state folder. The page offers no way to revoke it, because the node would create it
+again."""
 
 
 async def build(ctx: PageContext) -> None:
-    """Shows the section in the URL, or the first one."""
+    """Builds the section that the parameter `part` of the URL names, or else the first section."""
     t = ctx.t
-    chosen = ctx.query.get("part", "")
-    if chosen == "channels":  # contact groups have a page of their own
+    section = ctx.query.get("part", "")
+    if section == "channels":  # contact groups have a page of their own
         ui.navigate.to("/contacts")
         return
     titles = {
@@ -60,9 +61,9 @@ async def build(ctx: PageContext) -> None:
         "nodes": t("Nodes"),
         "about": t("About"),
     }
-    chosen = chosen if chosen in titles else "own"
-    widgets.section_links(t("Settings sections"), "/settings?part=", titles, chosen)
-    match chosen:
+    section = section if section in titles else "own"
+    widgets.section_links(t("Settings sections"), "/settings?part=", titles, section)
+    match section:
         case "own":
             await _draw_token(ctx)
             _draw_browser_preferences(t)
@@ -107,17 +108,18 @@ def _draw_locations(ctx: PageContext) -> None:
     def draw_actions(name: str) -> Callable[[LocationStatus], None]:
         delete = partial(delete_document, ctx, "place", name, t("The results of its agent are no longer used."))
         with ui.element("td").classes("number"):
-            start = widgets.row_button(
-                t("Start an agent for {name}", name=name), partial(show_start, ctx, name), t("Start an agent")
+            start_button = widgets.row_button(
+                t("Start an agent for {name}", name=name), partial(show_agent_commands, ctx, name), t("Start an agent")
             )
-            changes = (
+            edit_and_delete_buttons = (
                 widgets.row_button(t("Edit {name}", name=name), partial(edit_location, ctx, name), t("Edit")),
                 widgets.row_button(t("Delete {name}", name=name), delete, t("Delete")),
             )
 
         def show(location: LocationStatus) -> None:
-            start.set_visibility(not (location.here or location.node))
-            for button in changes:  # a node's own location may have no document to edit or delete
+            needs_agent = not (location.here or location.node)  # otherwise a node runs the checks of this location
+            start_button.set_visibility(needs_agent)
+            for button in edit_and_delete_buttons:  # a node's own location may have no document to edit or delete
                 button.set_visibility(ctx.may_change(Location.kind) and name in ctx.state.of_kind(Location))
 
         return show
@@ -134,15 +136,15 @@ def _draw_locations(ctx: PageContext) -> None:
 
 def _location_cells(t: Translator, location: LocationStatus) -> tuple[str | Cell, ...]:
     state, explanation = agent_state(t, location)
-    about = " · ".join(filter(None, (location.city, location.carrier, location.remark)))
+    description = " · ".join(filter(None, (location.city, location.carrier, location.remark)))
     lines = t("On the lines: {lines}", lines=" › ".join(map(t.line, location.lines))) if location.lines else ""
-    contact = t("none yet") if location.heard is None else ago(t, location.heard)
-    name = with_note(span(location.name, "name"), about)
+    last_report = t("none yet") if location.heard is None else ago(t, location.heard)
+    name = with_note(span(location.name, "name"), description)
     return (
         with_note(name, lines),
         with_note(chip(t, state), explanation),
         str(location.tasks),
-        contact,
+        last_report,
     )
 
 
@@ -163,18 +165,20 @@ async def edit_location(ctx: PageContext, name: str = "") -> None:
 
         def read() -> Json:
             texts = {field: (text_input.value or "").strip() for field, text_input in text_inputs.items()}
-            return {**texts, "lines": read_lines(re.sub("[，、]", "\n", lines.value or ""))}
+            one_per_line = re.sub("[，、]", "\n", lines.value or "")  # Chinese commas separate lines too
+            return {**texts, "lines": read_lines(one_per_line)}
 
         return read
 
     await edit_document(ctx, Location, name, t("New location"), draw)
 
 
-async def show_start(ctx: PageContext, name: str) -> None:
+async def show_agent_commands(ctx: PageContext, name: str) -> None:
     """Shows the two commands that start an agent."""
     t = ctx.t
     title = t("Start an agent for {name}", name=name)
-    create_token, start_agent = commands(name, EXAMPLE_URL if is_local(ctx.client.url) else ctx.client.url)
+    url = EXAMPLE_URL if is_local(ctx.client.url) else ctx.client.url
+    create_token, start_agent = commands(name, url)
     with widgets.titled_dialog(title, "plan") as dialog:
         widgets.Text("p", t("1. On the node, create a token for the agent. It is shown only once."))
         widgets.Text("pre", create_token, "command mono").props("tabindex=0")
@@ -310,6 +314,7 @@ async def ask_new_token(ctx: PageContext) -> MadeToken | None:
         names = {location.name: location.name for location in ctx.state.locations if not location.here}
         location = ui.select({"": t("All locations"), **names}, label=t("Location"), value="").classes("wide")
         fields.add("place", location.bind_visibility_from(role, "value", value="agent"))
+        # Number of days → label; 0 stands for a token that never expires.
         periods = {0: t("Never"), **{count: t("In {count} days", count=count) for count in (1, 7, 30, 90, 365)}}
         days = fields.add("expires", ui.select(periods, label=t("Expires"), value=90).classes("wide"))
 
@@ -325,7 +330,7 @@ async def ask_new_token(ctx: PageContext) -> MadeToken | None:
                     location=only_location,
                 )
             except Conflict as error:
-                raise DocumentError([Problem("", "name", reason_of(error))]) from None
+                raise DocumentError([Problem(place="", field="name", reason=reason_of(error))]) from None
 
         return create
 

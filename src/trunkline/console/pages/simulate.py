@@ -10,7 +10,7 @@ from nicegui import ui
 from trunkline.client.answer_groups import AnswerGroup, group_answers
 from trunkline.console.console_state import STATUS_TYPES, ConsoleState
 from trunkline.console.diagnostics.flow_chart import flow_chart
-from trunkline.console.diagnostics.query_form import Inquiry, names_by_endpoint, read_names, set_page_url
+from trunkline.console.diagnostics.query_form import Inquiry, names_by_endpoint, read_addresses, set_page_url
 from trunkline.console.forms.members import LineNames
 from trunkline.console.forms.picker import Option, Picker
 from trunkline.console.i18n import Translator
@@ -28,23 +28,26 @@ from trunkline.results.diagnostics import Simulation
 from trunkline.results.status import AddressStatus
 
 MAX_DRAWN_ANSWERS = 60
-"""Answers in the diagram; the table beside it has all of them."""
+"""How many answers the diagram shows. The table beside it has all of them."""
 
 
 async def build(ctx: PageContext) -> None:
-    """Simulates again after each selection and each change."""
+    """Builds the page. It simulates again whenever the user's selection or the node's state changes."""
     _Simulate(ctx)
 
 
 class _Choice:
-    """The chosen addresses, pools or lines. `value` starts as the parameter `field` of the page's URL."""
+    """An input for choosing several addresses, pools or lines.
+
+    `value` is the list of chosen names. It is initialised from the parameter `field` of the page's URL.
+    """
 
     def __init__(self, ctx: PageContext, field: str, label: str, on_change: Callable[[], None]) -> None:
         self._ctx = ctx
         self._kind = field.removeprefix("cut_")
         self._on_change = on_change
-        names = filter(None, ctx.query.get(field, "").split(","))
-        self.value = list(dict.fromkeys(names))
+        names = [name for name in ctx.query.get(field, "").split(",") if name]
+        self.value = list(dict.fromkeys(names))  # without duplicates
         with ui.element("div").classes("chosen"):
             Text("span", label, "quiet").props("aria-hidden=true")
             Picker(ctx.t, label, self._suggest, self._add, ctx.t("Search"))
@@ -63,7 +66,7 @@ class _Choice:
         return sorted(options, key=lambda option: not option.is_exact)
 
     async def _add(self, name: str) -> None:
-        self._set([*dict.fromkeys((*self.value, name))])
+        self._set(list(dict.fromkeys([*self.value, name])))  # a name is never chosen twice
 
     def _remove(self, name: str) -> None:
         self._set([chosen for chosen in self.value if chosen != name])
@@ -90,7 +93,8 @@ class _Simulate:
                     "pool": self._choice("pool", t("Failed pools")),
                     "line": self._choice("line", t("Lines whose own pools fail")),
                 }
-            with ui.element("div").classes("columns"):  # these two belong together
+            # These two inputs belong together. A "cut" makes an address fail only for the clients on certain lines.
+            with ui.element("div").classes("columns"):
                 self._fields["cut_address"] = self._choice("cut_address", t("Addresses that only some lines lose"))
                 self._fields["cut_line"] = self._choice("cut_line", t("Lines that lose them"))
             self._status = Text("p", "", "message").props("role=status")
@@ -112,7 +116,9 @@ class _Simulate:
         self._inquiry.request()
 
     async def _ask(self) -> None:
-        addresses, pools, lines = (self._fields[field].value for field in ("address", "pool", "line"))
+        addresses = self._fields["address"].value
+        pools = self._fields["pool"].value
+        lines = self._fields["line"].value
         cut_addresses = self._fields["cut_address"].value
         cut_lines = self._fields["cut_line"].value
         cuts = [f"{address}:{line}" for address in cut_addresses for line in cut_lines]
@@ -128,15 +134,16 @@ class _Simulate:
             self._clear("")  # the last result belongs to another selection
             raise
         groups = group_answers(simulation.answers).groups
-        names = await read_names(self._ctx, (group.access_domains[0] for group in groups[:MAX_DRAWN_ANSWERS]))
-        self._show(simulation, groups, names)
+        example_domains = [group.access_domains[0] for group in groups[:MAX_DRAWN_ANSWERS]]
+        state = await read_addresses(self._ctx, example_domains)
+        self._show(simulation, groups, state)
 
     def _clear(self, status: str) -> None:
         self._status.set_text(status)
         for section in (self._traffic, self._answers, self._effects):
             section.set_visibility(False)
 
-    def _show(self, simulation: Simulation, groups: tuple[AnswerGroup[AnswerChange], ...], names: ConsoleState) -> None:
+    def _show(self, simulation: Simulation, groups: tuple[AnswerGroup[AnswerChange], ...], state: ConsoleState) -> None:
         t = self._t
         count = len(simulation.answers)
         if count > 1:
@@ -146,7 +153,7 @@ class _Simulate:
         self._answers.set_visibility(True)
         self._effects.set_visibility(True)
         self._pager.show(groups, restart=True)
-        changes = [_named(t, group, names) for group in groups[:MAX_DRAWN_ANSWERS]]
+        changes = [_with_display_names(t, group, state) for group in groups[:MAX_DRAWN_ANSWERS]]
         self._chart.set_visibility(bool(count)).show(flow_chart(t, changes))
         self._show_effects(simulation)
         self._loads.show(loads_markup(t, simulation.traffic))
@@ -158,8 +165,8 @@ class _Simulate:
 
     def _show_effects(self, simulation: Simulation) -> None:
         t = self._t
-        lost = group_answers(simulation.own_lines_lost).groups
-        fallen_back = group_answers(simulation.fallen_back).groups
+        lost_pool_groups = group_answers(simulation.own_lines_lost).groups
+        fallback_groups = group_answers(simulation.fallen_back).groups
         effects = {
             t("Addresses down"): simulation.addresses_out,
             t("Down for some lines"): [
@@ -170,10 +177,10 @@ class _Simulate:
             t("Forced up by an override"): simulation.kept_by_hand,
             t("Not monitored, so the failure would go unnoticed"): simulation.unnoticed,
             t("Lines that lose their own pools"): [
-                f"{_names(group.access_domains)} · {t.line(group.row.line)}" for group in lost
+                f"{_first_and_count(group.access_domains)} · {t.line(group.row.line)}" for group in lost_pool_groups
             ],
             t("All down, with a fallback answer"): [
-                f"{_names(group.access_domains)} ({t.reason(group.row.reason)})" for group in fallen_back
+                f"{_first_and_count(group.access_domains)} ({t.reason(group.row.reason)})" for group in fallback_groups
             ],
             t("Held back by the brake"): [t.reason(simulation.brake_reason)] if simulation.brake_reason else [],
         }
@@ -185,17 +192,20 @@ class _Simulate:
         self._list.show(*(items or [item("–")]))
 
 
-def _named(t: Translator, group: AnswerGroup[AnswerChange], state: ConsoleState) -> AnswerChange:
+def _with_display_names(t: Translator, group: AnswerGroup[AnswerChange], state: ConsoleState) -> AnswerChange:
     """The answer of a group, with line names in place of line codes and address names in place of IP addresses."""
     name, _, type_ = group.access_domains[0].rpartition("/")
     names = names_by_endpoint(state, name, type_)
     before = tuple(names.get(endpoint, endpoint) for endpoint in group.row.before)
     after = tuple(names.get(endpoint, endpoint) for endpoint in group.row.after)
     line = t.line(group.row.line)
-    return replace(group.row, access_domain=_names(group.access_domains), line=line, before=before, after=after)
+    return replace(
+        group.row, access_domain=_first_and_count(group.access_domains), line=line, before=before, after=after
+    )
 
 
-def _names(access_domains: Sequence[str]) -> str:
+def _first_and_count(access_domains: Sequence[str]) -> str:
+    """The first access domain and the number of the others: `www.example.com/A +3`."""
     others = len(access_domains) - 1
     return access_domains[0] + (f" +{others}" if others else "")
 

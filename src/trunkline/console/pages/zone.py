@@ -32,7 +32,7 @@ from trunkline.results.documents import Plan
 
 
 async def build(ctx: PageContext) -> None:
-    """Each user has their own draft of a zone. It is stored until it is applied or discarded."""
+    """Builds the page. Each user has their own draft of the zone, which is stored until it is applied or discarded."""
     page = _ZonePage(ctx, await ctx.get(Zone, ctx.path["name"]))
     await page.start()
 
@@ -42,7 +42,8 @@ class _ZonePage:
         self._ctx = ctx
         self._t = ctx.t
         self._stored = StoredDraft(ctx, object_path("zone", fetched.body.name), self._take_saved)
-        self._draft, conflicts = ZoneDraft.of(fetched.body, fetched.revision).with_saved_changes(self._stored.read())
+        unchanged_draft = ZoneDraft.of(fetched.body, fetched.revision)
+        self._draft, conflicts = unchanged_draft.with_saved_changes(self._stored.read())
         self._access_domains: frozenset[tuple[str, str]] = frozenset()
         self._access_domain_updates = DocumentUpdates(ctx, self._possible_access_domains, self._show_access_domains)
         self._zone_refresh = RefreshTask(self._read_current, ctx.state.revision)
@@ -95,6 +96,7 @@ class _ZonePage:
         self._ctx.on_update(self._update)
 
     def _possible_access_domains(self) -> Iterable[DocumentId]:
+        """The IDs that access domains would have at the names in the table. Most of these do not exist."""
         return [DocumentId("access_domain", f"{name}/{type}") for name in self._table.names for type in ANSWERS_WITH]
 
     def _show_access_domains(self, state: ConsoleState) -> None:
@@ -110,7 +112,7 @@ class _ZonePage:
         self._signing.request_for(state.revision)
 
     async def _read_current(self) -> None:
-        """Shows other users' changes to the zone. If this user has a draft, shows a notice instead."""
+        """Reads the zone, and shows the changes of other users. If this user has a draft, shows only a notice."""
         try:
             fetched = await self._ctx.get(Zone, self._draft.name)
         except NotFound:
@@ -144,7 +146,7 @@ class _ZonePage:
         self._replace_draft(draft)
 
     async def _move_to_new_version(self) -> None:
-        """Applies the draft to the current version of the zone."""
+        """Rebases the draft: reads the current version of the zone, and repeats the draft's changes on it."""
         if await self._table.save():
             await self._reload(self._draft.to_json())
 
@@ -220,16 +222,17 @@ class _ZonePage:
             self._focus()
 
     def _focus(self) -> None:
-        """Moves the keyboard focus to a button that always exists, because the pressed one is gone."""
+        """Moves the keyboard focus to a button that always exists. For use after the pressed button was removed."""
         focus(self._first_button)
 
     def _undo_row(self, number: int) -> None:
         self._replace_draft(self._draft.with_row_reset(number))
 
     async def _save_row(self, number: int, typed: RecordInput) -> TrunklineError | None:
-        """Has the node check the row together with the rows that it could conflict with.
+        """Saves a row in the draft, after the node has checked it together with the rows that it could conflict with.
 
-        Returns an error, so that the row stays open, or None if it was saved. Problems of other rows are ignored.
+        Returns None if the row was saved. Otherwise returns the error, and the row stays open. Problems of the other
+        rows are ignored.
         """
         draft = self._draft.with_row(number, typed).with_related_rows(number)
         try:
@@ -267,13 +270,14 @@ class _ZonePage:
         ui.download.content(text, f"{self._draft.name}.zone", "text/dns")
 
     async def _import(self, event: events.UploadEventArguments) -> None:
-        """Takes the content of the file into the draft and shows the preview."""
+        """Imports an uploaded zone file into the draft, and shows the preview."""
         file = event.file
         text = decode_text(await file.read(), keep_bytes=True)
         is_whole = await ask_whether_whole(self._t, file.name)
         if is_whole is None:
             return
-        if not is_whole and not await self._table.save():  # the open rows stay, so they must be valid
+        # A partial import keeps the rows that are being edited, so they must be valid.
+        if not is_whole and not await self._table.save():
             return
         zone_file = await self._ctx.call(read_zone_file, text, self._draft.name, file.name, is_whole=is_whole)
         imported = await self._ctx.call(self._draft.with_imported, zone_file.zone, is_whole=is_whole)
@@ -293,7 +297,7 @@ class _ZonePage:
 
 
 def _zone_of(draft: ZoneDraft) -> Zone:
-    return read_document(Zone, draft.document(), lambda path: "")
+    return read_document(Zone, draft.document(), locate=lambda path: "")
 
 
 PAGE = Page("/zones/{name:path}", "Zone", "dns", build)

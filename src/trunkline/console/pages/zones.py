@@ -54,6 +54,7 @@ async def _new_zone(ctx: PageContext) -> None:
 
     def draw(fields: Fields) -> Callable[[], Awaitable[str]]:
         name = fields.text("name", t("Domain name"), hint="example.com").props("autofocus")
+        # In `first_document`, record 0 is the NS record, and record 1 has the address of the name server.
         server = fields.text(
             "records.0", t("Name server"), value="ns1", hint=t("A name without a final dot is in this zone.")
         )
@@ -62,13 +63,14 @@ async def _new_zone(ctx: PageContext) -> None:
         primaries = fields.text("primaries", t("Primary servers"), hint=hint)
 
         async def create() -> str:
-            if sources := read_servers(primaries.value):
-                document = {"name": name.value.strip(), "primaries": sources}
+            if primary_servers := read_servers(primaries.value):
+                document = {"name": name.value.strip(), "primaries": primary_servers}
             else:
                 document = first_document(name.value, server.value, address.value)
-            zone = read_document(Zone, document, lambda path: "")
-            if not address.value.strip():
-                problems = [Problem("", "records.1", problem.reason) for problem in nameserver_problems(zone.contents)]
+            zone = read_document(Zone, document, locate=lambda path: "")
+            if not address.value.strip():  # a name server inside the zone needs an address
+                reasons = [problem.reason for problem in nameserver_problems(zone.contents)]
+                problems = [Problem(place="", field="records.1", reason=reason) for reason in reasons]
                 if problems:
                     raise DocumentError(problems)
             await ctx.write(ctx.client.put, zone, why=t("new zone, created in the console"), expected=0)
@@ -85,8 +87,8 @@ def first_document(name: str, server: str, address: str) -> dict[str, Any]:
     """A zone with one name server, and the server's address if it is given."""
     records: list[Json] = [{"name": "@", "type": "NS", "data": [server.strip()]}]
     if address.strip():
-        kind = "AAAA" if ":" in address else "A"
-        records.append({"name": server.strip(), "type": kind, "data": [address.strip()]})
+        record_type = "AAAA" if ":" in address else "A"
+        records.append({"name": server.strip(), "type": record_type, "data": [address.strip()]})
     return {"name": name.strip(), "records": records}
 
 

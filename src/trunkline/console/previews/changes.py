@@ -17,7 +17,7 @@ MAX_ZONES = 20
 
 
 def draw_records(t: Translator, zones: Sequence[ZoneChange]) -> None:
-    """Draws the changed record sets of each zone, and what else changes its answers."""
+    """Draws each zone's changed record sets. Also says if a zone's signing changes, or if it becomes a secondary."""
     for zone in zones[:MAX_ZONES]:
         _draw_record_sets(t, zone)
         if zone.dnssec is not None:
@@ -40,16 +40,17 @@ def _draw_record_sets(t: Translator, zone: ZoneChange) -> None:
     if not count:
         return
     title = t("record sets of {zone}", zone=zone.zone)
-    numbers = span(_numbers(t, zone), "refused" if zone.deleted else "")
+    numbers = span(_counts_text(t, zone), "refused" if zone.deleted else "")
     MarkupElement("p", html_tag("strong", {}, numbers), span(title, "quiet block"), classes="record-counts")
     rows = [_record(t, record) for record in zone.records]
     if left_out := count - len(rows):
         rows.append(item(t("… and {count} more", count=left_out), classes="quiet"))
-    record_list = MarkupElement("ul", *rows, classes="record-changes").props("tabindex=0")  # scrolls by keyboard
+    # With tabindex, the keyboard can scroll the list.
+    record_list = MarkupElement("ul", *rows, classes="record-changes").props("tabindex=0")
     named(record_list, title)
 
 
-def _numbers(t: Translator, zone: ZoneChange) -> str:
+def _counts_text(t: Translator, zone: ZoneChange) -> str:
     """`64 deleted, 3 added, 1 changed`, without zeros."""
     texts = []
     if zone.deleted:
@@ -63,9 +64,12 @@ def _numbers(t: Translator, zone: ZoneChange) -> str:
 
 def _record(t: Translator, change: RecordChange) -> Markup:
     mark = t({"created": "New", "changed": "Changed", "deleted": "Will be deleted"}[change.what])
-    sides = (change.before, change.ttl_before), (change.after, change.ttl_after)
     has_other_ttl = change.ttl_before != change.ttl_after
-    values = [", ".join(data) + (f" (TTL {ttl} s)" if has_other_ttl else "") for data, ttl in sides if data]
+    values = []  # the old data and the new data, as far as they exist
+    for data, ttl in ((change.before, change.ttl_before), (change.after, change.ttl_after)):
+        if data:
+            ttl_note = f" (TTL {ttl} s)" if has_other_ttl else ""
+            values.append(", ".join(data) + ttl_note)
     parts = [
         span(mark, f"mark {change.what}"),
         span(f"{change.name} {change.type}", "mono name"),
@@ -79,12 +83,14 @@ def _record(t: Translator, change: RecordChange) -> Markup:
 def draw_documents(t: Translator, plan: Plan) -> None:
     """The changed documents with their fields. Access domains that change in the same way are one entry."""
     groups: dict[tuple[str, str, ChangeKind, Reason | None, tuple[str, ...]], list[str]] = {}
-    with_records = {zone.zone for zone in plan.zones[:MAX_ZONES] if zone.records}
+    zones_with_records = {zone.zone for zone in plan.zones[:MAX_ZONES] if zone.records}
     for change in plan.documents:
         if change.what != ChangeKind.UNCHANGED:
-            lines = _lines(t, change, has_records=change.kind == "zone" and change.key in with_records)
+            lines = _field_lines(t, change, has_records=change.kind == "zone" and change.key in zones_with_records)
+            # Documents of other kinds are never grouped, so their own key is part of the group's key.
             separate_key = "" if change.kind == "access_domain" else change.key
-            groups.setdefault((change.kind, separate_key, change.what, change.timing, lines), []).append(change.key)
+            group_key = (change.kind, separate_key, change.what, change.timing, lines)
+            groups.setdefault(group_key, []).append(change.key)
     if not groups:
         Text("p", t("Nothing changes: the node already has this configuration."))
     for (kind, _, change_kind, timing, lines), keys in groups.items():
@@ -98,9 +104,12 @@ def draw_documents(t: Translator, plan: Plan) -> None:
             MarkupElement("ul", *map(item, lines), classes="plan-fields mono")
 
 
-def _lines(t: Translator, change: DocumentChange, *, has_records: bool) -> tuple[str, ...]:
-    """The changed fields as text. With `has_records`, record sets are left out; they are recognised by the space in
-    their field name."""
+def _field_lines(t: Translator, change: DocumentChange, *, has_records: bool) -> tuple[str, ...]:
+    """The changed fields as text.
+
+    `has_records` says that the preview lists this zone's record sets already, so they are left out. A record set is
+    recognised by the space in its field name.
+    """
     if not (change.differences or has_records):
         return tuple(field_title(t, change.kind, name) for name in change.fields)
     field_changes = (

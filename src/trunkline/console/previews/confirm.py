@@ -24,7 +24,8 @@ from trunkline.results.documents import ChangeKind, Plan
 T = TypeVar("T")
 
 REFUSED = "refused_reason"
-"""In the storage of a page: the documents of the last refused write, and the reason that was typed for it."""
+"""The name of the entry in a page's storage that holds the IDs of the documents of the last refused write, and the
+reason that the user typed for that write."""
 
 MAX_ANSWERS = 50
 """How many groups of changed answers are listed. The others are only counted."""
@@ -44,12 +45,14 @@ async def confirm_plan(t: Translator, plan: Plan, write: Callable[[str], Awaitab
         draw_plan(t, plan)
         reason_input = ui.input(t("Reason (saved in the history)"), value=suggested)
         reason_input.props("autofocus autocomplete=off").classes("why")
-        back, _ = dialog_buttons(dialog, t("Back"), t("Apply"), lambda: dialog.submit(reason_input.value))
-        reason_input.move(next(back.ancestors()), 0)  # it stays in view with the buttons
+        back_button, _ = dialog_buttons(dialog, t("Back"), t("Apply"), lambda: dialog.submit(reason_input.value))
+        button_row = next(back_button.ancestors())
+        reason_input.move(button_row, target_index=0)  # so that the input stays in view with the buttons
         reason_input.on("keydown.enter", lambda: dialog.submit(reason_input.value))
     typed = await dialog_result(dialog)
     if typed is None:
         return None
+    # The reason is stored before the write, so it remains if the write raises. The default needs no remembering.
     remembered_ids = ids if typed != reason else set()
     storage[REFUSED] = remembered_ids, typed
     result = await write(typed)
@@ -60,8 +63,10 @@ async def confirm_plan(t: Translator, plan: Plan, write: Callable[[str], Awaitab
 async def confirm_write(
     ctx: PageContext, plan: Plan, write: Callable[..., Written], *args: object, reason: str = "", **kwargs: object
 ) -> bool:
-    """Shows a plan and calls `write` with the reason if the user agrees. Returns whether they did. Raises
-    TrunklineError."""
+    """Shows a plan and, if the user agrees, calls `write` with the arguments and with the typed reason as `why`.
+
+    Returns whether the write was made. Raises TrunklineError.
+    """
     changes = [change for change in plan.documents if change.what != ChangeKind.UNCHANGED]
     if forbidden := [change for change in changes if not ctx.may_change(change.kind)]:
         names = shorten_list([document_title(ctx.t, change.kind, change.key) for change in forbidden])
@@ -72,7 +77,7 @@ async def confirm_write(
 
 
 async def confirm_action(t: Translator, title: str, warning: str, action: str) -> bool:
-    """Whether the user pressed `action` after reading the warning."""
+    """Shows the warning, and returns whether the user then pressed the button labelled `action`."""
     with titled_dialog(title, role="alertdialog") as dialog:
         ui.label(warning)
         cancel, confirm = dialog_buttons(dialog, t("Cancel"), action, lambda: dialog.submit(True))
@@ -84,14 +89,19 @@ async def confirm_action(t: Translator, title: str, warning: str, action: str) -
 async def confirm_by_name(
     t: Translator, title: str, warning: str, name: str, action: str, plan: Plan | None = None
 ) -> bool:
-    """For dangerous actions: whether the user typed `name` and pressed `action`. Shows the plan if there is one."""
+    """Asks for confirmation of a dangerous action, and shows its plan if there is one.
+
+    Returns whether the user typed `name` and pressed the button labelled `action`.
+    """
     with titled_dialog(title, "plan", role="alertdialog") as dialog:
         ui.label(warning)
         if plan is not None:
             draw_plan(t, plan)
-        typed = ui.input(t("Type {name} to confirm", name=name)).props("autofocus autocomplete=off").classes("wide")
+        name_input = (
+            ui.input(t("Type {name} to confirm", name=name)).props("autofocus autocomplete=off").classes("wide")
+        )
         _, confirm = dialog_buttons(dialog, t("Cancel"), action, lambda: dialog.submit(True))
-        confirm.props("color=negative").bind_enabled_from(typed, "value", backward=lambda value: value == name)
+        confirm.props("color=negative").bind_enabled_from(name_input, "value", backward=lambda value: value == name)
     return bool(await dialog_result(dialog))
 
 
@@ -108,19 +118,20 @@ def draw_consequences(t: Translator, plan: Plan) -> None:
     """Draws the warnings of a plan, the traffic that it moves, and the answers that depend on new checks."""
     _draw_problems(t, plan.warnings)
     draw_changed_loads(t, plan.traffic)
-    if later := plan.answers_when_up:
-        draw_answers(t, later, t("Answers that change if the next checks of the changed servers succeed"))
+    if later_answers := plan.answers_when_up:
+        draw_answers(t, later_answers, t("Answers that change if the next checks of the changed servers succeed"))
 
 
 def _draw_problems(t: Translator, problems: Sequence[Problem]) -> None:
     """Draws the problems. A problem that several access domains have is one entry."""
     domains_by_text: dict[str, list[str]] = {}
     for problem in problems:
+        # The place of a problem is the kind and the key of its document, such as "access_domain www.example.com/A".
         kind, _, key = problem.place.partition(" ")
         if kind == AccessDomain.kind:
             domains_by_text.setdefault(t.problem(problem), []).append(key)
         else:
-            domains_by_text.setdefault(t.located_problem(problem), [])
+            domains_by_text.setdefault(t.located_problem(problem), [])  # an entry without access domains
     for text, keys in domains_by_text.items():
         if keys:
             MarkupElement("div", icon("warning"), domain_list(t, keys, t(": ") + text), classes="warned")
@@ -133,7 +144,7 @@ def draw_warning(text: str, classes: str = "") -> None:
     MarkupElement("p", icon("warning"), span(text), classes=f"warned {classes}")
 
 
-def draw_rest(t: Translator, count: int) -> None:
+def draw_left_out_count(t: Translator, count: int) -> None:
     """Says how many entries of a list were left out, if any were."""
     if count > 0:
         Text("p", t("… and {count} more", count=count), "quiet")
@@ -148,7 +159,7 @@ def draw_answers(t: Translator, answers: Sequence[AnswerChange], title: str = ""
     Text("h3", title or t("Answers that change"))
     with draw_answer_table(t, title or t("Answers that change")):
         draw_answer_rows(t, groups[:MAX_ANSWERS])
-    draw_rest(t, len(groups) - MAX_ANSWERS)
+    draw_left_out_count(t, len(groups) - MAX_ANSWERS)
 
 
 def draw_answer_table(t: Translator, name: str = "") -> ui.element:

@@ -9,7 +9,7 @@ from nicegui import ui
 from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext
 from trunkline.console.parts.widgets import dialog_result, titled_dialog
-from trunkline.console.previews.confirm import confirm_write, draw_rest, draw_warning
+from trunkline.console.previews.confirm import confirm_write, draw_left_out_count, draw_warning
 from trunkline.errors import DocumentError, Problem
 
 MAX_LISTED_CONFLICTS = 10
@@ -31,7 +31,7 @@ async def _show_conflicts(t: Translator, revision: int, conflicts: Sequence[Prob
     with titled_dialog(t("Revision {n} cannot be undone", n=revision), role="alertdialog") as dialog:
         for conflict in conflicts[:MAX_LISTED_CONFLICTS]:
             draw_warning(t.located_problem(conflict))
-        draw_rest(t, len(conflicts) - MAX_LISTED_CONFLICTS)
+        draw_left_out_count(t, len(conflicts) - MAX_LISTED_CONFLICTS)
         with ui.element("div").classes("actions"):
             ui.button(t("Close"), on_click=dialog.close).props("autofocus")
     await dialog_result(dialog)
