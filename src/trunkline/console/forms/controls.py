@@ -1,4 +1,4 @@
-"""Draws the fields of a form, and keeps its content up to date."""
+"""Draws the inputs of a form, and writes what the user enters into the form's content."""
 
 from __future__ import annotations
 
@@ -38,18 +38,20 @@ class Controls:
             self._more.props("open")
 
     async def finish(self) -> bool:
-        """Adds text that is typed but not entered yet. Returns False if the user has to decide what it means."""
+        """Adds references that the user has typed but not yet confirmed with Enter. Returns False if such a text is
+        unclear, so that the user has to decide what it means."""
         return self._members is None or await self._members.finish()
 
     def draw(self) -> None:
-        """Draws all inputs again. Needed after the content was replaced, and when a new protocol has other fields."""
+        """Draws all inputs from scratch. This is needed after the form's content was replaced, and after a change of a
+        monitor's protocol, because each protocol has other fields."""
         self._body.clear()
         self._drawn: list[tuple[Field, ui.element]] = []
         layout = LAYOUTS[self._kind]
         model = KINDS[self._kind].model_for(self._values)
         self._schemas = Schema.of(model.model_json_schema()).properties
-        in_layout = {layout.members, *(field.name for field in layout.fields)}
-        unnamed = [name for name in self._schemas if name not in in_layout]
+        names_in_layout = {layout.members, *(field.name for field in layout.fields)}
+        other_names = [name for name in self._schemas if name not in names_in_layout]
         with self._body:
             self.fields = Fields(self._t)
             self._draw_fields(layout.head)
@@ -62,11 +64,11 @@ class Controls:
             with ui.element("details").classes("more") as self._more:
                 Text("summary", self._t("More"))
                 with ui.element("div").classes("form-fields"):
-                    self._draw_fields([*layout.others, *map(self._from_schema, unnamed)])
+                    self._draw_fields([*layout.others, *map(self._from_schema, other_names)])
         self._show_applicable()
 
     def _from_schema(self, name: str) -> Field:
-        """The input for a field of the document that the layout does not list."""
+        """Describes a field that the layout does not list, with the hint from the document's schema."""
         return Field(name, field_label(self._t, name), self._schemas[name].description)
 
     def _draw_fields(self, fields: Sequence[Field]) -> None:
@@ -91,6 +93,7 @@ class Controls:
         is_multiple = schema.type == "array"
         offered = self._related.names(field.documents) if field.documents else schema.enum
         selected = (value or ()) if is_multiple else (value,)
+        # The options are those of the layout, then the offered values, then selected values that are in neither.
         choices = {choice: self._t(text) for choice, text in field.choices.items()}
         for choice in offered:
             choices.setdefault(choice, str(choice))
@@ -102,7 +105,7 @@ class Controls:
         return select.on_value_change(lambda event: self._set(field.name, event.value))
 
     def _set(self, name: str, value: Json) -> None:
-        """An empty input means the default."""
+        """Stores the value of an input. An empty value removes the field, so that its default applies."""
         if value in ("", None):
             self._values.pop(name, None)
         else:
@@ -118,7 +121,8 @@ class Controls:
         self._form.changed()
 
     def _show_applicable(self) -> None:
+        """Shows only the fields that apply to the current values, and updates the sentence about the failover time."""
         for field, element in self._drawn:
             element.set_visibility(field.applies(self._values))
-        time = failover_time(self._kind, self._values, self._related)
-        self._failover.set_text(self._t.reason(time) if time else "")
+        failover = failover_time(self._kind, self._values, self._related)
+        self._failover.set_text(self._t.reason(failover) if failover else "")

@@ -1,4 +1,4 @@
-"""The dialog of a form: it shows the answers that would change, keeps the input, and saves."""
+"""The dialog around a form. It previews the answers that would change, stores unsaved input, and saves the document."""
 
 from __future__ import annotations
 
@@ -43,7 +43,8 @@ async def open_form(ctx: PageContext, kind: str, key: str | None) -> str | None:
 
 @dataclass(frozen=True, slots=True)
 class SavedForm:
-    """The key of the document and the changes. `applied` is None if they are not written yet."""
+    """What a form returns: the key of its document, and its changes. `applied` is the result of the write, or None if
+    the changes are not written yet."""
 
     key: str
     changes: Draft
@@ -53,8 +54,9 @@ class SavedForm:
 class FormDialog:
     """The form dialog of a document. If `key` is None, it creates a new document, starting from `defaults`.
 
-    `draft` has other changes that are not written yet. `to_draft` is the label of a button that returns the change
-    without writing it. With `can_apply`, the form can also write the change itself.
+    `draft` has other changes that are not written yet. If `to_draft` is given, it is the label of a button that closes
+    the form and returns the change without writing it. With `can_apply`, the form has a button Save that writes the
+    change.
     """
 
     def __init__(
@@ -78,14 +80,15 @@ class FormDialog:
         self._to_draft = to_draft
         self._can_apply = can_apply
         self._saving = asyncio.Lock()
-        self._shows_errors = key is not None
+        self._shows_errors = key is not None  # the form of a new document shows errors only after an attempt to save
         self._related = RelatedDocuments(state, self._draft)
         self._original: Document | None = None
-        drafted = None
+        drafted_document = None
         if key is not None:
             self._original = self._draft.original(state, DocumentId(kind, key))
-            drafted = self._draft.document(state, DocumentId(kind, key))
-        self._values = values_of(drafted) or {**DEFAULTS.get(kind, {}), **(defaults or {})}
+            drafted_document = self._draft.document(state, DocumentId(kind, key))
+        initial_values = {**DEFAULTS.get(kind, {}), **(defaults or {})}
+        self._values = values_of(drafted_document) or initial_values
         self._stored_input = StoredDraft(ctx, f"/forms/{kind}/{key or ''}", lambda saved: None)
 
     async def ask(self) -> SavedForm | None:
@@ -94,7 +97,7 @@ class FormDialog:
         if last_input is not None:
             self._restore(last_input)
         await self._related.read_missing(self._ctx, references(self._kind, self._values))
-        new_title = self._t(NEW_LABELS[self._kind]).rstrip(" …")
+        new_title = self._t(NEW_LABELS[self._kind]).rstrip(" …")  # the label of the button, without its ellipsis
         title = new_title if self._key is None else self._t("Edit {name}", name=self._key)
         with titled_dialog(title, "form-dialog kept") as self._dialog:
             self._dialog.props("persistent")
@@ -116,9 +119,8 @@ class FormDialog:
         t = self._t
         with ui.element("div").classes("actions"):
             if self._can_apply:
-                self._reason_input = (
-                    ui.input(t("Reason (saved in the history)")).props("autocomplete=off").classes("why")
-                )
+                self._reason_input = ui.input(t("Reason (saved in the history)"))
+                self._reason_input.props("autocomplete=off").classes("why")
             ui.button(self._t("Cancel"), on_click=lambda: self._close()).props("flat")
             if self._to_draft:
                 ui.button(self._to_draft, on_click=self._return_changes).props("flat" if self._can_apply else "")
@@ -137,7 +139,7 @@ class FormDialog:
         self._preview.update_later()
 
     def _save_input(self) -> None:
-        """Keeps the input until the form is saved or cancelled, also if the user leaves the page."""
+        """Stores the input, so that it survives if the user leaves the page. Saving or cancelling deletes it."""
         original = values_of(self._original) or None
         self._stored_input.save({"values": self._values, "original": original, "created": self._created().to_json()})
 
@@ -149,7 +151,16 @@ class FormDialog:
         """Opens the form of a new document for this form to refer to. Both documents are written together."""
         defaults = self._related.defaults(kind, self._values)
         draft = self._related.draft
-        form = FormDialog(self._ctx, self._state, kind, None, draft, self._t("Add"), defaults, can_apply=False)
+        form = FormDialog(
+            self._ctx,
+            self._state,
+            kind,
+            key=None,
+            draft=draft,
+            to_draft=self._t("Add"),
+            defaults=defaults,
+            can_apply=False,
+        )
         saved = await form.ask()
         if saved is None:
             return None
@@ -157,7 +168,7 @@ class FormDialog:
         return saved.key
 
     def _document(self) -> Document:
-        """The content as a document. Raises DocumentError."""
+        """The form's content as a document. Raises DocumentError."""
         fields = KINDS[self._kind].model_for(self._values).model_fields
         body = {name: value for name, value in self._values.items() if name in fields}
         if self._kind == "address" and not body.get("name"):
@@ -165,16 +176,19 @@ class FormDialog:
         return parse_document(self._kind, body)
 
     def _changes(self) -> SavedForm:
-        after = self._document()
-        if self._key is None and self._related.document(DocumentId.of(after)) is not None:
-            raise DocumentError([Problem("", "name", text(self._t("This name is already in use.")))])
-        return SavedForm(after.key, self._created().with_change(Change(self._original, after)))
+        """The change of the form's document, and the new documents that it refers to. Raises DocumentError."""
+        document = self._document()
+        if self._key is None and self._related.document(DocumentId.of(document)) is not None:
+            reason = text(self._t("This name is already in use."))
+            raise DocumentError([Problem(place="", field="name", reason=reason)])
+        return SavedForm(document.key, self._created().with_change(Change(self._original, document)))
 
     async def _plan(self) -> Plan | None:
         """The effects of the form together with the draft; None if the node would refuse it."""
         try:
             if self._key is None:
-                await self._related.read_missing(self._ctx, [DocumentId.of(self._document())])  # is the name in use?
+                # Read a document of the same name, if there is one, so that `_changes` can refuse the name.
+                await self._related.read_missing(self._ctx, [DocumentId.of(self._document())])
             draft = self._draft | self._changes().changes
             plan = await self._ctx.call(self._ctx.client.plan, draft.documents())
         except TrunklineError as error:
@@ -190,34 +204,34 @@ class FormDialog:
             self._close(self._changes())
 
     async def _save(self) -> None:
-        """Writes the change. A second click meanwhile has no effect."""
+        """Writes the change. A second click is ignored while the write runs."""
         if not self._saving.locked():
             async with self._saving:
                 await self._apply()
 
     async def _apply(self) -> None:
-        """Writes the change. If the user has not seen yet which answers it changes, they are shown first."""
+        """Writes the change. If it changes answers that the user has not seen yet, only shows the preview."""
         self._shows_errors = True
         if not await self._controls.finish():
             return
-        if not await self._preview.is_shown():
+        if not await self._preview.ensure_seen():
             return
         saved = self._changes()
-        if not saved.changes.changes:
+        if not saved.changes.changes:  # the user has changed nothing
             self._close(saved)
             return
         try:
             applied = await apply_draft(self._ctx, saved.changes, self._state, self._reason_input.value or "")
         except Conflict as error:
-            await self._combine(saved)
+            await self._rebase(saved)
             self._controls.show_error(error)
         except TrunklineError as error:
             self._controls.show_error(error)
         else:
             self._close(SavedForm(saved.key, saved.changes, applied))
 
-    async def _combine(self, saved: SavedForm) -> None:
-        """After a conflict: shows the other users' version, with the changes of this form applied on top."""
+    async def _rebase(self, saved: SavedForm) -> None:
+        """After a conflict, reads the document again and shows that version with this form's changes on top."""
         change = Change(self._original, self._document())
         id = DocumentId(self._kind, saved.key)
         self._state = await self._ctx.read_documents([id, *saved.changes.used()])
@@ -234,31 +248,35 @@ PREVIEW_DELAY = 0.5
 
 
 class Preview:
-    """The effects of a form. `plan` asks the node for them, and returns None if the form has errors."""
+    """Shows the effects of a form. `plan` asks the node for them, and returns None if the form has errors."""
 
     def __init__(self, t: Translator, plan: Callable[[], Awaitable[Plan | None]]) -> None:
         self._t = t
         self._plan = plan
-        self._inputs = 0
+        self._input_count = 0
+        """How often the user has changed an input. The preview compares it to notice further input."""
         self._is_current = False
         self._refresh = RefreshTask(self._update)
         self._box = ui.element("div").classes("preview").props("aria-live=polite")
 
     def update_later(self) -> None:
-        """Call it after each input."""
-        self._inputs += 1
+        """Marks the preview as outdated after an input, and updates it when the user pauses."""
+        self._input_count += 1
         self._is_current = False
         self._refresh.request()
 
-    async def is_shown(self) -> bool:
-        """Whether the user sees all changed answers already. If not, they are shown now."""
+    async def ensure_seen(self) -> bool:
+        """Returns True if the form can be saved: the preview is up to date, or no answers change.
+
+        An outdated preview is updated now. If it has changed answers, or if the form has errors, returns False.
+        """
         if self._is_current:
             return True
         plan = await self.show()
         return plan is not None and not changes_answers(plan)
 
     async def show(self) -> Plan | None:
-        """Shows the effects now, for a user who tried to save, and returns them."""
+        """Updates the preview at once and returns the plan. If answers change, asks the user to save a second time."""
         plan = await self._plan()
         self._show(plan)
         if plan is not None and changes_answers(plan):
@@ -267,12 +285,12 @@ class Preview:
         return plan
 
     async def _update(self) -> None:
-        inputs = -1
-        while inputs != self._inputs:
-            inputs = self._inputs
+        handled_count = -1
+        while handled_count != self._input_count:  # wait until there was no input for PREVIEW_DELAY
+            handled_count = self._input_count
             await asyncio.sleep(PREVIEW_DELAY)
         plan = None if self._box.is_deleted else await self._plan()
-        if inputs == self._inputs and not self._box.is_deleted:
+        if handled_count == self._input_count and not self._box.is_deleted:
             self._show(plan)
 
     def _show(self, plan: Plan | None) -> None:

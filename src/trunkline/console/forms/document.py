@@ -1,4 +1,4 @@
-"""Dialogs for one document, which is read, checked by the node, previewed, and saved or deleted."""
+"""Dialogs that edit or delete a single document. The node checks each change, and an edit is previewed first."""
 
 from __future__ import annotations
 
@@ -15,39 +15,50 @@ from trunkline.documents.kinds import SECTION_OF
 from trunkline.documents.reading.read import read_data
 
 Inputs = Callable[[Fields, D], Callable[[], Json]]
-"""Draws the inputs for a document, and returns a function that reads them. A new document has only default values."""
+"""A function that draws the inputs for a document, and returns a function that reads them. For a new document, it gets
+a document with only default values."""
 
 
 async def edit_document(
-    ctx: PageContext, model: type[D], name: str, new: str, inputs: Inputs[D], action: str = "", classes: str = ""
+    ctx: PageContext, model: type[D], name: str, new_title: str, inputs: Inputs[D], action: str = "", classes: str = ""
 ) -> Document | None:
-    """Opens the form for the named document. If `name` is empty, opens a form with the title `new` for a new document.
+    """Opens the form for the named document. If `name` is empty, opens a form titled `new_title` for a new document.
 
     Returns the document that was saved, or None if the user cancelled.
     """
     t = ctx.t
-    fetched = await ctx.get(model, name) if name else Fetched(cast(D, model.model_construct(name="")), 0)
+    if name:
+        fetched = await ctx.get(model, name)
+    else:
+        fetched = Fetched(cast(D, model.model_construct(name="")), revision=0)
 
     def draw(fields: Fields) -> Callable[[], Awaitable[Document | None]]:
         read = inputs(fields, fetched.body)
         return lambda: review_and_save(ctx, model.kind, read(), fetched.revision)
 
-    title = t("Edit {name}", name=name) if name else new
+    title = t("Edit {name}", name=name) if name else new_title
     return await fill_in(ctx, title, action or t("Preview"), draw, classes)
 
 
 async def review_and_save(ctx: PageContext, kind: str, body: Json, expected: int) -> Document | None:
-    """Shows a preview, saves the document and returns it; None if the user went back. `expected` is the revision that
-    was edited, 0 for a new document. Raises TrunklineError."""
-    document = read_data({SECTION_OF[kind]: [body]})[0].document
+    """Shows a preview, and saves the document if the user agrees. Raises TrunklineError.
+
+    `expected` is the revision that the user edited, or 0 for a new document. Returns the saved document, or None if the
+    user went back.
+    """
+    (entry,) = read_data({SECTION_OF[kind]: [body]})
+    document = entry.document
     plan = await ctx.call(ctx.client.plan, [document])
     is_saved = await confirm_write(ctx, plan, ctx.client.put, document, expected=expected)
     return document if is_saved else None
 
 
 async def delete_document(ctx: PageContext, kind: str, name: str, consequence: str) -> None:
-    """Deletes a document after the user typed its name, unless others change it meanwhile. `consequence` is the
-    warning, in the user's language."""
+    """Deletes a document after the user has typed its name to confirm. The deletion fails if the document has changed
+    since the dialog was opened.
+
+    `consequence` is the dialog's warning, already translated.
+    """
     t = ctx.t
     fetched = await ctx.call(ctx.client.get, kind, name)
     if await confirm_by_name(t, t("Delete {name}", name=name), consequence, name, t("Delete")):

@@ -30,11 +30,11 @@ TEXTS = {
     "address": ("Addresses", "Add address: name or IP address"),
     "monitor": ("Monitors", "Add monitor"),
 }
-"""Kind → title, and label of the input."""
+"""Kind of the members → the title of the table, and the label of the input that adds a member."""
 
 
 class MemberTable:
-    """Changes the references in the document."""
+    """The table in which the user adds, removes, reorders and edits the references of a form's document."""
 
     def __init__(self, form: FormContent) -> None:
         self._form = form
@@ -44,10 +44,13 @@ class MemberTable:
         references = sorted(values.get(self._field, ()), key=lambda reference: reference.get("serial", 0))
         values[self._field] = [dict(reference) for reference in references]
         self._dragged: int | None = None
+        """The index of the reference that is being dragged."""
         self._shown: dict[int, Reference] = {}
+        """The references on the current page, by their `id()`, which is also the key of their rows and line pickers."""
         self._line_pickers: dict[int, Picker] = {}
         self._columns = self._applicable_columns()
-        title, add_label, new_label = map(self._t, (*TEXTS[self._kind], NEW_LABELS[self._kind]))
+        title, add_label = map(self._t, TEXTS[self._kind])
+        new_label = self._t(NEW_LABELS[self._kind])
         with ui.element("fieldset").classes("members"):
             Text("legend", title)
             self._line_names = LineNames(self._t)
@@ -60,7 +63,7 @@ class MemberTable:
         self._draw()
 
     async def finish(self) -> bool:
-        """Adds what is typed but not entered yet. Returns False if some text is not clear."""
+        """Adds what the user has typed but not yet confirmed with Enter. Returns False if some text is unclear."""
         for picker in (*self._line_pickers.values(), self._picker):
             if not await picker.finish():
                 return False
@@ -76,7 +79,7 @@ class MemberTable:
         self._message.set_text(text or "")
 
     def show_applicable_columns(self) -> None:
-        """Call it after a change of the policy, which decides whether the columns for lines and weights are shown."""
+        """Redraws the rows if a change of the policy has added or removed the columns for lines and weights."""
         columns = self._applicable_columns()
         if columns != self._columns:
             self._columns = columns
@@ -97,10 +100,12 @@ class MemberTable:
         page = self._pager.current_rows(self._references)
         self._shown = {id(reference): reference for reference in page}
         self._line_pickers = {key: picker for key, picker in self._line_pickers.items() if key in self._shown}
-        self._rows.show({key: position for position, key in enumerate(self._shown, start=self._pager.first + 1)})
+        first_position = self._pager.first + 1
+        self._rows.show({key: position for position, key in enumerate(self._shown, start=first_position)})
 
     def _index_of(self, reference: Reference) -> int:
-        """Two references to a monitor can be equal, so this compares identities."""
+        """The index of a reference in the list. It compares identities, because two references to a monitor can be
+        equal."""
         return next(index for index, other in enumerate(self._references) if other is reference)
 
     def _draw_reference(self, key: int) -> Callable[[int], object] | None:
@@ -112,7 +117,7 @@ class MemberTable:
         detail = detail_of(self._form.related.document(DocumentId(self._kind, name)))
         with ui.element("li").props("draggable=true") as row:
             with ui.element("div").classes("member-name"):
-                number = Text("span", "", "quiet") if is_ordered else None
+                position_text = Text("span", "", "quiet") if is_ordered else None
                 Text("span", name)
                 Text("span", detail if detail != name else "", "quiet")
             self._draw_columns(reference, name)
@@ -124,13 +129,14 @@ class MemberTable:
         row.on("dragstart", lambda: self._start_drag(self._index_of(reference)))
         row.on("dragover", js_handler="(event) => event.preventDefault()")
         row.on("drop", lambda: self._drop(self._index_of(reference)))
-        if number is None:
+        if position_text is None:
             return None
-        return lambda position: number.set_text(f"{position}.")
+        return lambda position: position_text.set_text(f"{position}.")
 
     def _draw_step_button(self, reference: Reference, steps: int, icon: str, label: str) -> None:
         def step() -> None:
-            self._reorder(move_by(range(len(self._references)), self._index_of(reference), steps))
+            indexes = range(len(self._references))
+            self._reorder(move_by(indexes, self._index_of(reference), steps))
             if not button.is_deleted:  # the row may be on another page now
                 focus(button)  # an element that moves loses the focus
 
@@ -141,10 +147,10 @@ class MemberTable:
         if has_lines:
             self._draw_lines(reference, name)
         if has_weights:
-            self._number(reference, "weight", self._t("Weight"), 1)
+            self._draw_number(reference, "weight", self._t("Weight"), default=1)
         if self._kind == "monitor":
             self._draw_endpoint(reference)
-            self._number(reference, "port", self._t("Port"), None)
+            self._draw_number(reference, "port", self._t("Port"), default=None)
 
     def _draw_endpoint(self, reference: Reference) -> None:
         def update(typed: str | None) -> None:
@@ -156,7 +162,7 @@ class MemberTable:
         endpoint = ui.input(self._t("Check another address"), value=reference.get("endpoint", ""))
         endpoint.on_value_change(lambda event: update(event.value)).props("autocomplete=off").classes("member-endpoint")
 
-    def _number(self, reference: Reference, name: str, label: str, default: int | None) -> None:
+    def _draw_number(self, reference: Reference, name: str, label: str, default: int | None) -> None:
         def update(value: float | None) -> None:
             reference[name] = default if value is None else int(value)
             self._form.changed()
@@ -174,7 +180,8 @@ class MemberTable:
             self._form.changed()
 
         async def add(code: str) -> None:
-            set_lines([*dict.fromkeys([*reference.get("lines", ()), code])])
+            codes = [*reference.get("lines", ()), code]
+            set_lines(list(dict.fromkeys(codes)))  # without duplicates
 
         def remove(code: str) -> None:
             set_lines([other for other in reference["lines"] if other != code])
@@ -192,7 +199,8 @@ class MemberTable:
         related = self._form.related
         await related.read_entered(self._form.ctx, self._kind, entered)
         name = related.name_of(self._kind, entered, self._form.values)
-        if self._kind == "monitor" or all(reference[self._kind] != name for reference in self._references):
+        is_listed = any(reference[self._kind] == name for reference in self._references)
+        if self._kind == "monitor" or not is_listed:  # an address can use a monitor twice, for example with two ports
             self._references.append({self._kind: name, **self._defaults()})
             self._redraw()
 
@@ -218,7 +226,8 @@ class MemberTable:
 
     def _drop(self, onto: int) -> None:
         if self._dragged is not None:
-            self._reorder(move_onto(range(len(self._references)), self._dragged, onto))
+            indexes = range(len(self._references))
+            self._reorder(move_onto(indexes, self._dragged, onto))
 
     def _reorder(self, order: Sequence[int]) -> None:
         self._form.values[self._field] = [self._references[index] for index in order]
@@ -236,9 +245,11 @@ LARGE_CARRIERS = frozenset(("telecom", "unicom", "mobile"))
 
 
 def _rank(line: Option, typed: str) -> tuple[bool, bool, bool, int]:
-    begins = line.label.casefold().startswith(typed.casefold())
-    parts = line.value.split("_")
-    return not line.is_exact, not begins, LARGE_CARRIERS.isdisjoint(parts), len(parts)
+    """The sort key of a suggested line; `LineNames.options` describes the order."""
+    begins_with_text = line.label.casefold().startswith(typed.casefold())
+    code_parts = line.value.split("_")  # the code of a wider line has fewer parts
+    is_of_large_carrier = any(part in LARGE_CARRIERS for part in code_parts)
+    return not line.is_exact, not begins_with_text, not is_of_large_carrier, len(code_parts)
 
 
 class LineNames:
@@ -246,7 +257,10 @@ class LineNames:
 
     def __init__(self, t: Translator) -> None:
         self._t = t
-        self._codes = {name.casefold(): code for code, line in t.lines.items() for name in (line.name, line.zh, code)}
+        self._code_by_name: dict[str, str] = {}
+        for code, line in t.lines.items():
+            for name in (line.name, line.zh, code):
+                self._code_by_name[name.casefold()] = code
 
     def options(self, typed: str) -> list[Option]:
         """The lines whose names or code contain the typed words.
@@ -254,12 +268,12 @@ class LineNames:
         An exact match comes first, then names that begin with the text, then the large carriers, then wider lines.
         """
         t = self._t
-        exact = self.code(typed)
-        options = [
-            Option(code, t.line(code), line.name if t.language == "zh" else line.zh, code == exact)
-            for code, line in t.lines.items()
-            if code == exact or has_words(f"{line.name} {line.zh} {code}", typed)
-        ]
+        exact_code = self.code(typed)
+        options = []
+        for code, line in t.lines.items():
+            if code == exact_code or has_words(f"{line.name} {line.zh} {code}", typed):
+                name_in_other_language = line.name if t.language == "zh" else line.zh
+                options.append(Option(code, t.line(code), detail=name_in_other_language, is_exact=code == exact_code))
         if typed:
             options.sort(key=lambda option: _rank(option, typed))
         return options[:MAX_SUGGESTIONS]
@@ -275,5 +289,5 @@ class LineNames:
         return name
 
     def code(self, entered: str) -> str:
-        """The code for a name; unknown text is returned unchanged."""
-        return self._codes.get(entered.casefold()) or code_of_line(entered)
+        """The code of the line with that name. Unknown text is returned unchanged."""
+        return self._code_by_name.get(entered.casefold()) or code_of_line(entered)

@@ -38,8 +38,9 @@ ON_KEY = """(event) => {
   else return;
   event.preventDefault();
 }"""
-"""Enter sends the text, not the first suggestion, which may still belong to an earlier text. While an input method
-composes characters, the keys are left to the input method."""
+"""Handles the keys. Unless the user has moved to an option with the arrow keys, Enter sends the typed text and not the
+first suggestion, because that suggestion may still belong to an earlier text. While an input method composes
+characters, the keys are left to the input method."""
 
 ON_INPUT = '({target}) => { target.removeAttribute("aria-activedescendant"); emit("open", target.value, ""); }'
 
@@ -52,7 +53,7 @@ ON_OPTION_CLICK = """(event) => {
 
 
 class Option(NamedTuple):
-    """A suggestion. Choosing it adds `value`. `is_exact` says that the typed text is its complete name."""
+    """A suggestion. Choosing it adds `value`. `is_exact` says that the typed text is the suggestion's complete name."""
 
     value: str
     label: str
@@ -63,8 +64,9 @@ class Option(NamedTuple):
 class Picker:
     """An input with suggestions. `suggest` returns the options for a text, the best first.
 
-    Enter adds the best option, or one option for each item of a list with commas. If there is no option, or several fit
-    exactly, the text stays and the reason is shown below it."""
+    Enter adds the best option. If the text is a list with commas, Enter adds one option for each item. If no option
+    matches, or several match exactly, the text stays in the input, and a message below the input says why.
+    """
 
     def __init__(
         self,
@@ -97,13 +99,16 @@ class Picker:
             element.on(event, lambda sent: self._receive(*sent.args), js_handler=script)
 
     async def finish(self) -> bool:
-        """Before a form is saved: adds what is typed, if it is complete. Returns False if text is left."""
+        """Adds the typed text if it names an option exactly; call this before the form is saved. Returns False if text
+        remains in the input."""
         async with self._adding:
             if not self._text.strip():
                 return True
             return await self._enter(self._text, must_be_exact=True)
 
     async def _receive(self, action: str, text: str, chosen: str) -> None:
+        """Handles an event from the scripts. `action` is "enter", "open" or "close". `text` is the input's content, and
+        `chosen` is the value of the option that the user picked, or empty."""
         self._text = "" if action == "enter" else text
         self._is_open = action == "open"
         if action == "enter":
@@ -118,10 +123,11 @@ class Picker:
         text = self._text
         options = await self._suggest(text.strip())
         if self._is_open and text == self._text:
-            is_ambiguous = len(_exact(options)) > 1
+            is_ambiguous = len(_exact_options(options)) > 1
             self._show(options, is_first_selected=bool(text.strip()) and not is_ambiguous)
 
     async def _enter(self, text: str, chosen: str = "", *, must_be_exact: bool = False) -> bool:
+        """Adds the chosen option, or else the values that the text stands for. Returns whether it succeeded."""
         self._is_open = False
         try:
             values = [chosen] if chosen else await self._values(text.strip(), must_be_exact)
@@ -132,40 +138,40 @@ class Picker:
             self._show((), self._t.refusal(error))
         if values:
             self._show(())
-            self._replace_text(text, "")
+            self._replace_text(old=text, new="")
         else:
-            self._replace_text("", text)
+            self._replace_text(old="", new=text)  # the script has emptied the input, so put the text back
         return bool(values)
 
     async def _values(self, text: str, must_be_exact: bool) -> list[str]:
-        """The values that the text means. If that is not clear, the user is asked, and the result is empty."""
+        """The values that the text stands for. If they are unclear, shows a message and returns an empty list."""
         options_by_text = await self._options_by_text(text)
         for part, options in options_by_text.items():
-            exact = _exact(options)
+            exact_options = _exact_options(options)
             if not options:
                 self._show((), self._t("Nothing matches “{text}”. Check the spelling, or type less.", text=part))
                 return []
-            if len(exact) > 1:
-                self._show(exact, self._t("“{text}” can mean several. Choose one:", text=part))
+            if len(exact_options) > 1:
+                self._show(exact_options, self._t("“{text}” can mean several. Choose one:", text=part))
                 return []
-            if must_be_exact and not exact:
+            if must_be_exact and not exact_options:
                 self._show(options, self._t("“{text}” is not added yet. Choose one, or delete the text:", text=part))
                 return []
         return [options[0].value for options in options_by_text.values()]
 
     async def _options_by_text(self, text: str) -> dict[str, Sequence[Option]]:
         """The options for the whole text, or for each of its items if it is meant as a list."""
-        for_whole = await self._suggest(text)
+        whole_text_options = await self._suggest(text)
         items = items_of(text)
         is_list = bool(items) and items != [text]
-        if not is_list or _exact(for_whole):
-            return {text: for_whole}
-        by_item = {item: await self._suggest(item) for item in items}
-        best_values = [options[0].value for options in by_item.values() if options]
+        if not is_list or _exact_options(whole_text_options):
+            return {text: whole_text_options}
+        options_by_item = {item: await self._suggest(item) for item in items}
+        best_values = [options[0].value for options in options_by_item.values() if options]
         # The whole text "web1, web10" matches web10. Treat it as a list anyway, or web1 would be lost.
-        if not for_whole or for_whole[0].value in best_values:
-            return by_item
-        return {text: for_whole}
+        if not whole_text_options or whole_text_options[0].value in best_values:
+            return options_by_item
+        return {text: whole_text_options}
 
     def _replace_text(self, old: str, new: str) -> None:
         """Replaces the text in the input, unless the user has typed something else meanwhile."""
@@ -182,8 +188,9 @@ class Picker:
         if self.input.is_deleted:
             return
         self._error.set_text(error)
-        selected = 0 if is_first_selected else None
-        self._list.show(*(self._option(index, option, index == selected) for index, option in enumerate(options)))
+        selected_index = 0 if is_first_selected else None
+        items = [self._option(index, option, index == selected_index) for index, option in enumerate(options)]
+        self._list.show(*items)
         self.input.props(f"aria-expanded={json.dumps(bool(options))} aria-invalid={json.dumps(bool(error))}")
         if options:
             self._list.client.run_javascript(f"getHtmlElement({self._list.id})?.scrollIntoView({{block: 'nearest'}})")
@@ -194,5 +201,5 @@ class Picker:
         return html_tag("li", attributes, span(option.label), " ", span(option.detail, "quiet"))
 
 
-def _exact(options: Sequence[Option]) -> list[Option]:
+def _exact_options(options: Sequence[Option]) -> list[Option]:
     return [option for option in options if option.is_exact]

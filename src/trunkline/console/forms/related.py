@@ -25,50 +25,64 @@ from trunkline.reasons.reason import Reason
 from trunkline.results.status import AddressStatus, MonitorStatus
 
 MAX_SUGGESTIONS = 50
-"""Names that are suggested at a time. Large nodes have too many documents to send them all to the browser."""
+"""How many names are suggested at a time. A large node has too many documents to send all of them to the browser."""
 
 
 class RelatedDocuments:
-    """The documents that a form knows. They come from the node or from a draft, or were created in the form and are
-    written together with it."""
+    """The documents that a form can refer to.
+
+    They come from the node or from a draft, or the user has created them from within the form. New ones are written
+    together with the form's own document.
+    """
 
     def __init__(self, state: ConsoleState, draft: Draft) -> None:
         self._state = state
         self.draft = draft
 
     async def options(self, ctx: PageContext, kind: str, typed: str, owner: Values) -> list[Option]:
-        """Suggests documents that contain the typed words, the best first, including unwritten documents.
+        """Suggests the documents that contain the typed words, the best first, also if they are not written yet.
 
-        A typed endpoint that no address has yet is offered as a new address in `owner`.
+        `owner` is the content of the form. If the text is an endpoint that no address has yet, a new address with that
+        endpoint is suggested too.
         """
         if typed:
             await self.read_entered(ctx, kind, typed)
         longest_word = max(words_of(typed), key=len, default="")
         page = await ctx.statuses(STATUS_TYPES[kind], MAX_SUGGESTIONS, order="key", contains=longest_word)
-        known = {row.name: detail_of(row) for row in page.rows}
-        known.update(self.names(kind))
-        endpoint = _endpoint(typed) if kind == "address" and typed not in known else None
-        exact = [name for name, detail in known.items() if typed == name or endpoint == detail]
-        similar = [name for name in known if name not in exact and has_words(f"{name} {known[name]}", typed)]
-        similar.sort(key=lambda name: (not name.casefold().startswith(typed.casefold()), name.casefold()))
-        options = [Option(name, name, known[name], name in exact) for name in (*exact, *similar)][:MAX_SUGGESTIONS]
-        if endpoint is None or exact:
+        detail_by_name = {row.name: detail_of(row) for row in page.rows}
+        detail_by_name.update(self.names(kind))
+        endpoint = _endpoint(typed) if kind == "address" and typed not in detail_by_name else None
+        exact_names = [name for name, detail in detail_by_name.items() if typed == name or endpoint == detail]
+        similar_names = [
+            name
+            for name, detail in detail_by_name.items()
+            if name not in exact_names and has_words(f"{name} {detail}", typed)
+        ]
+        # Names that begin with the text come first.
+        similar_names.sort(key=lambda name: (not name.casefold().startswith(typed.casefold()), name.casefold()))
+        names = [*exact_names, *similar_names][:MAX_SUGGESTIONS]
+        options = [
+            Option(name, label=name, detail=detail_by_name[name], is_exact=name in exact_names) for name in names
+        ]
+        if endpoint is None or exact_names:
             return options
-        new = Option(endpoint, endpoint, ctx.t("new address"), is_exact=True)
+        new_address = Option(endpoint, label=endpoint, detail=ctx.t("new address"), is_exact=True)
         if endpoint_type(endpoint) != "domain":
-            return [new, *options]
+            return [new_address, *options]
         if owner.get("type") != "domain":
             return options
-        return [*options, new._replace(is_exact=not options)]  # a half-typed domain name is a valid name too
+        # The half-typed name of an existing address is a valid domain name too, so existing addresses take precedence.
+        return [*options, new_address._replace(is_exact=not options)]
 
     async def read_missing(self, ctx: PageContext, ids: Iterable[DocumentId]) -> None:
         """Reads the documents that are not known yet, with everything that they use. Raises TrunklineError."""
-        if missing := {id for id in ids if self.document(id) is None}:
-            state = await ctx.read_documents(missing)
+        if missing_ids := {id for id in ids if self.document(id) is None}:
+            state = await ctx.read_documents(missing_ids)
             self._state = replace(self._state, documents={**self._state.documents, **state.documents})
 
     async def read_entered(self, ctx: PageContext, kind: str, entered: str) -> None:
-        """Reads the documents that the user may mean: addresses can also be entered by their endpoint."""
+        """Reads the documents that the entered text may stand for: the document of that name, and for an endpoint also
+        the addresses that have it."""
         keys = [entered]
         endpoint = _endpoint(entered) if kind == "address" else None
         if endpoint and self.document(DocumentId(kind, entered)) is None:
@@ -76,25 +90,32 @@ class RelatedDocuments:
         await self.read_missing(ctx, [DocumentId(kind, key) for key in keys])
 
     def document(self, id: DocumentId) -> Document | None:
-        """The document, or None."""
+        """The document as the draft has it; None if it does not exist or has not been read."""
         return self.draft.document(self._state, id)
 
     def names(self, kind: str) -> Mapping[str, str]:
-        """Name → detail of the known documents of that kind."""
+        """Name → `detail_of` the document, for the documents of that kind that were read or created."""
         documents = self.draft.applied_to(self._state).documents.values()
         return {document.name: detail_of(document) for document in documents if document.kind == kind}
 
     def defaults(self, kind: str, owner: Values) -> Values:
-        """The initial content of a new document in `owner`. A pool gets the type of the answers, and an address gets
-        the monitors of the last address in the list, which then check the new address itself."""
+        """The initial content of a new document that is added to `owner`.
+
+        A new pool gets the type that suits the access domain's record type. A new address gets the monitors and ports
+        of the pool's last address, but not their endpoints, so that the monitors check the new address itself.
+        """
         if kind == "pool":
-            return {"type": {"A": "IPv4", "AAAA": "IPv6", "CNAME": "domain"}[owner.get("type", "A")]}
+            pool_types = {"A": "IPv4", "AAAA": "IPv6", "CNAME": "domain"}
+            return {"type": pool_types[owner.get("type", "A")]}
         addresses = references("pool", owner) if kind == "address" else ()
-        last = self.document(addresses[-1]) if addresses else None
-        return last.model_dump(mode="json", include={"monitors": {"__all__": {"monitor", "port"}}}) if last else {}
+        last_address = self.document(addresses[-1]) if addresses else None
+        if last_address is None:
+            return {}
+        return last_address.model_dump(mode="json", include={"monitors": {"__all__": {"monitor", "port"}}})
 
     def name_of(self, kind: str, entered: str, owner: Values) -> str:
-        """The name of the document that the user means. An unknown IP address becomes a new address in `owner`."""
+        """The name of the document that the entered text stands for. For an endpoint that no address has, a new address
+        is added to the draft, with the defaults for `owner`."""
         names = self.names(kind)
         endpoint = _endpoint(entered)
         if kind != "address" or entered in names or endpoint is None:
@@ -102,12 +123,14 @@ class RelatedDocuments:
         for name, known_endpoint in names.items():
             if known_endpoint == endpoint:
                 return name
-        new = parse_document("address", {"name": endpoint, "endpoint": endpoint, **self.defaults("address", owner)})
-        self.draft = self.draft.with_change(Change(None, new))
+        body = {"name": endpoint, "endpoint": endpoint, **self.defaults("address", owner)}
+        new_address = parse_document("address", body)
+        self.draft = self.draft.with_change(Change(before=None, after=new_address))
         return endpoint
 
     def created_for(self, ids: Iterable[DocumentId], before: Draft) -> Draft:
-        """The new documents among `ids` and everything that they refer to, except documents already in `before`."""
+        """The changes that create the documents `ids` and the documents that those refer to. Documents that the draft
+        `before` has already are left out."""
         created = Draft()
         for id in ids:
             change = self.draft.changes.get(id)
@@ -122,7 +145,7 @@ async def _addresses_with(ctx: PageContext, endpoint: str) -> list[str]:
         fetched = await ctx.get(Address, endpoint)
     except NotFound:
         return []
-    except DocumentError as ambiguous:
+    except DocumentError as ambiguous:  # several addresses have the endpoint, and the error lists their names
         parameters = dict(ambiguous.problems[0].reason.parameters)
         return list(parameters.get("names", ()))
     return [fetched.body.name]
@@ -142,7 +165,7 @@ def references(kind: str, values: Values) -> list[DocumentId]:
 
 
 def detail_of(subject: Document | ObjectStatus | None) -> str:
-    """The endpoint of an address, the protocol of a monitor, or the remark."""
+    """The text that is shown beside a name: an address's endpoint, a monitor's protocol, or else the remark."""
     if isinstance(subject, Address | AddressStatus):
         return subject.endpoint
     if isinstance(subject, Monitor | MonitorStatus):
@@ -153,7 +176,7 @@ def detail_of(subject: Document | ObjectStatus | None) -> str:
 def failover_time(kind: str, values: Values, related: RelatedDocuments) -> Reason | None:
     """How long a failover takes, as a sentence. None for pools, and while the content is incomplete or invalid."""
     try:
-        document = parse_document(kind, {"name": "new", **values})
+        document = parse_document(kind, {"name": "new", **values})  # the user may not have typed a name yet
         return _time_of(document, Config.of(_referenced(document, related)))
     except (DocumentError, KeyError):
         return None
@@ -182,9 +205,10 @@ def _referenced(document: Document, related: RelatedDocuments) -> Iterator[Docum
 
 @dataclass(frozen=True, slots=True)
 class FormContent:
-    """The document in a form. Inputs change `values` and then call `changed`.
+    """The document that a form edits. Inputs change `values`, and then call `changed`.
 
-    `create` asks for a new document that the form refers to, and returns its name.
+    `create` takes a kind, and opens the form for a new document of that kind. It returns the new document's name, or
+    None if the user cancelled.
     """
 
     ctx: PageContext
