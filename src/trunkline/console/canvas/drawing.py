@@ -16,19 +16,21 @@ from trunkline.console.parts.state import chip
 from trunkline.console.parts.widgets import Text, focus, named
 
 UNIT = 100
-"""Width of the curves between two columns, and height of a card, in units of the SVG. The style sheet sets the
-pixels."""
+"""The width of the gap between two columns, which is also the height of a row, in SVG units. The style sheet sets the
+size in pixels."""
 
 MAX_ROWS_ABOVE = 2
 """A short column begins at most this many rows below the top, however long the other columns are."""
 
 CURVE_STATES = ("ok", "unmonitored", "partly", "forced", "drained", "unknown", "off", "down")
-"""States of curves. Later ones are drawn on top."""
+"""The codes of the states that curves can have. Curves of later states are drawn on top of the others."""
 
 CACHED_CARDS = 256
 """The size of the cache of card markup. Many users see the same cards."""
 
 Heights = dict[DocumentId, float]
+"""ID of a card → the vertical position of its centre."""
+
 OnSelect = Callable[[DocumentId], None]
 OnDrop = Callable[[DocumentId, DocumentId], None]
 
@@ -40,9 +42,10 @@ EMIT_CARD_NAME = "(event) => { const card = event.target.closest('[data-name]');
 
 
 class Drawing:
-    """`show` draws a graph. It redraws columns only if cards were added or removed.
+    """Draws a graph, and updates it in place. A column is redrawn only if cards were added or removed.
 
-    `on_select` is called with the clicked card, `on_drop` with the dragged card and the one it was dropped on.
+    `on_select` is called with the ID of a clicked card. `on_drop` is called with the IDs of the dragged card and of the
+    card on which it was dropped.
     """
 
     def __init__(
@@ -54,7 +57,7 @@ class Drawing:
         self._graph = Graph((), ())
         self._path: frozenset[DocumentId] = frozenset()
         self._announcement = Text("div", classes="visually-hidden").props("role=status")
-        with ui.element("div").classes("canvas") as self._all:
+        with ui.element("div").classes("canvas") as self._canvas:
             for index, title in enumerate(titles):
                 self._columns.append(_Column(t, title, on_select, on_drop))
                 if index + 1 < len(titles):
@@ -64,7 +67,7 @@ class Drawing:
     def show(self, graph: Graph) -> None:
         """Updates the graph, and announces changes to screen readers."""
         self._graph = graph
-        self._all.style(f"--rows: {_rows(graph)}; --above: {MAX_ROWS_ABOVE}")
+        self._canvas.style(f"--rows: {_row_count(graph)}; --above: {MAX_ROWS_ABOVE}")
         announcements = []
         for column, cards in zip(self._columns, graph.columns, strict=True):
             announcements += column.show(cards)
@@ -73,19 +76,19 @@ class Drawing:
             self._announcement.set_text("; ".join(announcements))
 
     def select(self, id: DocumentId | None, path: frozenset[DocumentId] = frozenset()) -> None:
-        """Marks the selected card, and highlights the cards of the path and the curves between them."""
+        """Marks the card `id` as selected, and highlights the cards in `path` and the curves between them."""
         if path != self._path:
             self._path = path
-            self._all.classes(add="with-path" if path else "", remove="" if path else "with-path")
+            self._canvas.classes(add="with-path" if path else "", remove="" if path else "with-path")
             self._show_curves()
         for column in self._columns:
-            for card, button in column.cards.items():
-                button.highlight(is_selected=card == id, is_on_path=card in path)
+            for card_id, button in column.cards.items():
+                button.highlight(is_selected=card_id == id, is_on_path=card_id in path)
 
     def _show_curves(self) -> None:
-        """Draws one SVG path for each state. Each has its own dash pattern, so states differ in more than colour."""
+        """Draws one SVG path for each state. Each state has its own dash pattern, so colour is not the only cue."""
         for svg, paths in zip(self._curves, _curves(self._graph, self._path), strict=False):
-            svg.props(f'viewBox="0 0 {UNIT} {_rows(self._graph) * UNIT}"').show(paths)
+            svg.props(f'viewBox="0 0 {UNIT} {_row_count(self._graph) * UNIT}"').show(paths)
 
     def focus(self, id: DocumentId) -> None:
         """Moves the keyboard focus to a card."""
@@ -95,7 +98,8 @@ class Drawing:
 
 
 class _Column:
-    """Drag events are handled for the column as a whole: listeners for each card would be a third of the page."""
+    """A column of cards. It handles the drag events for all its cards, because listeners on each card would make up a
+    third of the page's size."""
 
     def __init__(self, t: Translator, title: str, on_select: OnSelect, on_drop: OnDrop | None) -> None:
         self._t = t
@@ -143,25 +147,26 @@ class _Column:
 
 
 class _Button(MarkupElement):
-    """A card. `show_card` returns the change as a text for screen readers, or an empty string."""
+    """The button that shows a card."""
 
     def __init__(self, t: Translator, card: Card, on_select: OnSelect) -> None:
         super().__init__("button", _card_content(t, card), classes=f"card edge-{card.state.code}")
         self._t = t
         self._card = card
-        self._changes = 0
+        self._change_count = 0
         self.props("type=button").on("click", lambda: on_select(card.id))
 
     def show_card(self, card: Card) -> str:
-        before = self._card
+        """Updates the card. If its state or facts have changed, returns a text that says so to screen readers."""
+        previous_card = self._card
         self._card = card
-        if card != before:
+        if card != previous_card:
             self.show(_card_content(self._t, card))
-        if (before.state, before.facts) == (card.state, card.facts):
+        if (previous_card.state, previous_card.facts) == (card.state, card.facts):
             return ""
-        self._changes += 1
+        self._change_count += 1
         # Two classes alternate, because only a new class restarts the animation.
-        self.classes(replace=f"card edge-{card.state.code} updated-{self._changes % 2}")
+        self.classes(replace=f"card edge-{card.state.code} updated-{self._change_count % 2}")
         return f"{card.title}: {self._t(card.state.label)}, {_facts(card)}"
 
     def highlight(self, *, is_selected: bool, is_on_path: bool) -> None:
@@ -173,31 +178,33 @@ class _Button(MarkupElement):
 @lru_cache(CACHED_STATES)
 def _curves(graph: Graph, path: frozenset[DocumentId]) -> tuple[Markup, ...]:
     """The curves between all columns, cached for all users."""
-    heights = [_heights(cards, _rows(graph)) for cards in graph.columns]
-    sides = zip(graph.edges, heights, heights[1:], strict=False)
-    return tuple(_curve_paths(edges, starts, ends, path) for edges, starts, ends in sides)
+    heights = [_heights(cards, _row_count(graph)) for cards in graph.columns]
+    # Each gap between two columns has its edges, the heights on its left, and the heights on its right.
+    gaps = zip(graph.edges, heights, heights[1:], strict=False)
+    return tuple(_curve_paths(edges, starts, ends, path) for edges, starts, ends in gaps)
 
 
 def _curve_paths(edges: Sequence[Edge], starts: Heights, ends: Heights, path: frozenset[DocumentId]) -> Markup:
     """The SVG paths between two columns: one for each state, and one for the curves between highlighted cards."""
-    paths = dict.fromkeys((*CURVE_STATES, "path"), "")
+    path_data_by_class = dict.fromkeys((*CURVE_STATES, "path"), "")
     for edge in edges:
         if edge.start in starts and edge.end in ends:
             curve = _curve(starts[edge.start], ends[edge.end])
-            paths[edge.state.code] += curve
+            path_data_by_class[edge.state.code] += curve
             if edge.start in path and edge.end in path:
-                paths["path"] += curve
-    return join_markup(
-        *(html_tag("path", {"class": f"curve-{code}", "d": data}) for code, data in paths.items() if data)
-    )
+                path_data_by_class["path"] += curve
+    svg_paths = [
+        html_tag("path", {"class": f"curve-{code}", "d": data}) for code, data in path_data_by_class.items() if data
+    ]
+    return join_markup(*svg_paths)
 
 
-def _rows(graph: Graph) -> int:
+def _row_count(graph: Graph) -> int:
     return max([1, *map(len, graph.columns)])
 
 
 def _heights(cards: Sequence[Card], rows: int) -> Heights:
-    """Vertical centre of each card. Columns are centred, but all begin near the top."""
+    """The vertical centre of each card. A short column is centred, but begins at most MAX_ROWS_ABOVE rows down."""
     top = min((rows - len(cards)) / 2, MAX_ROWS_ABOVE) * UNIT
     return {card.id: top + (index + 0.5) * UNIT for index, card in enumerate(cards)}
 

@@ -21,19 +21,19 @@ from trunkline.results.status import AddressStatus, DomainStatus, LineStatus, Mo
 
 @dataclass(frozen=True, slots=True)
 class Card:
-    """A document, or a line (a group of clients) with its answer. The ID of a line's card has the kind `line`.
-
-    `facts` are short texts shown in a row, `reason` is the node's reason, `drafted` means that the draft changes the
-    document. `failover` says how long a failover of an access domain takes.
-    """
+    """A document, or a line (a group of clients) with its answer. The ID of a line's card has the kind `line`."""
 
     id: DocumentId
     title: str
     state: State
     facts: tuple[str, ...]
+    """Short texts that are shown side by side, such as the type and the policy."""
     reason: str = ""
+    """The node's reason for the state, translated."""
     drafted: bool = False
+    """Whether the draft changes the document."""
     failover: str = ""
+    """For an access domain, a sentence that says how long a failover takes."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,7 +47,8 @@ class Edge:
 
 @dataclass(frozen=True, slots=True, eq=False)
 class Graph:
-    """The columns are lines, access domain, pools, addresses and monitors.
+    """The columns are lines, access domain, pools, addresses and monitors. `edges` has one tuple for each gap between
+    two columns.
 
     Graphs are compared by identity, so that drawings of a graph can be cached for all pages.
     """
@@ -85,7 +86,7 @@ def _build_graph(t: Translator, state: ConsoleState, id: DocumentId, draft: Draf
         document = state.documents[id]
         return _card(t, document, _facts(t, document, domain), state, draft)
 
-    lines = tuple(_line(t, answer) for answer in row.answers)
+    lines = tuple(_line_card(t, answer) for answer in row.answers)
     pools = {pool: card(pool) for pool in members(domain) if pool in state.documents}
     addresses: dict[DocumentId, Card] = {}
     address_edges = []
@@ -94,24 +95,23 @@ def _build_graph(t: Translator, state: ConsoleState, id: DocumentId, draft: Draf
             if address in state.documents:
                 addresses[address] = card(address)
                 address_edges.append(Edge(pool, address, addresses[address].state))
-    checks = tuple(edge for address in addresses for edge in _checks(state, address))
-    monitors = _monitors(state, checks, draft)
+    monitor_edges = tuple(edge for address in addresses for edge in _monitor_edges(state, address))
+    monitors = _monitor_cards(state, monitor_edges, draft)
     line_edges = tuple(Edge(line.id, id, line.state) for line in lines)
     pool_edges = tuple(Edge(id, pool.id, pool.state) for pool in pools.values())
     return Graph(
         columns=(lines, (card(id),), tuple(pools.values()), tuple(addresses.values()), monitors),
-        edges=(line_edges, pool_edges, tuple(address_edges), checks),
+        edges=(line_edges, pool_edges, tuple(address_edges), monitor_edges),
     )
 
 
-def _line(t: Translator, row: LineStatus) -> Card:
-    return Card(
-        DocumentId("line", row.line), t.line(row.line), line_state(row), row.answer or ("—",), t.reason(row.reason)
-    )
+def _line_card(t: Translator, row: LineStatus) -> Card:
+    facts = row.answer or ("—",)
+    return Card(DocumentId("line", row.line), t.line(row.line), line_state(row), facts, t.reason(row.reason))
 
 
 def _card(t: Translator, document: Document, facts: tuple[str, ...], state: ConsoleState, draft: Draft) -> Card:
-    """The card of an access domain, a pool or an address. New documents of the draft have no status."""
+    """The card of an access domain, a pool or an address. A document that only the draft has gets the state UNKNOWN."""
     id = DocumentId.of(document)
     has_drafted_override = id.kind == "address" and DocumentId("override", id.key) in draft.changes
     drafted = id in draft.changes or has_drafted_override
@@ -138,20 +138,22 @@ def _facts(t: Translator, document: Document, domain: AccessDomain) -> tuple[str
     return domain.type, policy_name(t, domain.policy), f"{domain.ttl} s"
 
 
-def _checks(state: ConsoleState, address: DocumentId) -> list[Edge]:
+def _monitor_edges(state: ConsoleState, address: DocumentId) -> list[Edge]:
+    """An edge for each check of the address. It leads to the check's monitor, and has the state of the check."""
     row = state.rows.get(address)
     tasks = row.tasks if isinstance(row, AddressStatus) else ()
     return [Edge(address, DocumentId("monitor", task.monitor), task_state(task)) for task in tasks]
 
 
-def _monitors(state: ConsoleState, checks: Iterable[Edge], draft: Draft) -> tuple[Card, ...]:
+def _monitor_cards(state: ConsoleState, checks: Iterable[Edge], draft: Draft) -> tuple[Card, ...]:
     states_by_monitor: dict[DocumentId, list[State]] = {}
     for check in checks:
         states_by_monitor.setdefault(check.end, []).append(check.state)
-    return tuple(_monitor(state, id, states, id in draft.changes) for id, states in states_by_monitor.items())
+    return tuple(_monitor_card(state, id, states, id in draft.changes) for id, states in states_by_monitor.items())
 
 
-def _monitor(state: ConsoleState, id: DocumentId, states: list[State], drafted: bool) -> Card:
+def _monitor_card(state: ConsoleState, id: DocumentId, states: list[State], drafted: bool) -> Card:
+    """The card of a monitor. `states` are those of its checks in this graph; the card shows how many are up."""
     monitor = state.documents.get(id)
     protocol = monitor.protocol if isinstance(monitor, Monitor) else ""
     port = f":{monitor.port}" if isinstance(monitor, PortMonitor) and monitor.port else ""

@@ -46,7 +46,7 @@ Action = Callable[[], object]
 Forced = Literal["up", "down", "drain"]
 
 
-MAX_USERS = 20
+MAX_REFERRERS = 20
 """How many of the documents that refer to a document are listed. The others are only counted."""
 
 OVERRIDE_HOURS = (0, 1, 4, 24, 168)
@@ -54,10 +54,13 @@ OVERRIDE_HOURS = (0, 1, 4, 24, 168)
 
 
 class OperationButtons:
-    """Enable, disable, override, move, delete. Most actions change the draft and show its preview; an override is
-    written at once, and leaves the draft as it is.
+    """The buttons that enable, disable, override, move or delete a document.
 
-    `domain` is the access domain in which pools and addresses can be moved, if there is one."""
+    Enabling, disabling and moving change the draft. Overrides and deletions are written at once. An override leaves the
+    draft as it is.
+
+    `domain` is the access domain in which pools and addresses can be moved, if there is one.
+    """
 
     def __init__(self, session: DraftSession, domain: DocumentId | None = None) -> None:
         self._session = session
@@ -65,10 +68,10 @@ class OperationButtons:
         self._domain = domain
 
     def draw(self, id: DocumentId) -> Update:
-        """Draws the available actions. Existing buttons are kept, because a click on a redrawn one would be lost."""
+        """Draws the available actions. An update keeps existing buttons, because a click on a redrawn one is lost."""
 
         def draw_button(label: str) -> None:
-            ui.button(label, on_click=lambda: buttons.current[label]()).props("outline dense")
+            ui.button(label, on_click=lambda: buttons.current[label]()).props("outline dense")  # runs the newest action
 
         buttons = Rows[str, Action](ui.element("div").classes("row row-actions"), draw_button)
         return lambda state: buttons.show(self._available_actions(id))
@@ -85,9 +88,11 @@ class OperationButtons:
         if id.kind == "address":
             actions |= self._override_actions(id.key)
         owners = self._session.lists_with(self._domain, id) if self._domain else []
-        if owner := next((candidate for candidate in owners if len(members(candidate)) > 1), None):
-            actions[t("Move up")] = partial(self._move, owner, id, -1)
-            actions[t("Move down")] = partial(self._move, owner, id, 1)
+        # The document is moved in the first list that has other members too.
+        owner = next((candidate for candidate in owners if len(members(candidate)) > 1), None)
+        if owner is not None:
+            actions[t("Move up")] = partial(self._move, owner, id, steps=-1)
+            actions[t("Move down")] = partial(self._move, owner, id, steps=1)
         return {**actions, t("Delete …"): partial(self._delete, id)}
 
     def _override_actions(self, name: str) -> dict[str, Action]:
@@ -108,7 +113,7 @@ class OperationButtons:
             warning = t(
                 "Until you enable it again, DNS answers with the zone's own records for this name, if there are any."
             )
-            name = id.key.partition("/")[0]
+            name, _, _ = id.key.partition("/")
             if not await confirm_by_name(t, t("Disable {name}", name=id.key), warning, name, t("Disable")):
                 return
         if document := self._session.document(id):
@@ -128,21 +133,22 @@ class OperationButtons:
             await session.delete(id)
 
     def _move(self, owner: Document, id: DocumentId, steps: int) -> None:
-        self._session.change_document(with_members(owner, move_by(members(owner), id, steps)))
+        reordered = move_by(members(owner), id, steps)
+        self._session.change_document(with_members(owner, reordered))
 
     async def _delete(self, id: DocumentId) -> None:
         t = self._t
         ctx = self._session.ctx
-        if kind := USER_KINDS.get(id.kind):
-            users = await ctx.call(
-                partial(ctx.client.status_page, STATUS_TYPES[kind], limit=MAX_USERS, **id.as_filter())
-            )
-            if users.count and id.kind == "pool":
-                if await delete_used_pool(ctx, id.key, users.count):
+        if referrer_kind := USER_KINDS.get(id.kind):
+            row_type = STATUS_TYPES[referrer_kind]
+            referrers = await ctx.call(partial(ctx.client.status_page, row_type, limit=MAX_REFERRERS, **id.as_filter()))
+            if referrers.count and id.kind == "pool":
+                if await delete_used_pool(ctx, id.key, referrers.count):
                     self._session.replace_draft(self._session.draft.without(id))
                 return
-            if users.count:
-                await _show_users(t, id, [DocumentId(kind, row_key(row)) for row in users.rows], users.count)
+            if referrers.count:
+                referrer_ids = [DocumentId(referrer_kind, row_key(row)) for row in referrers.rows]
+                await _show_referrers(t, id, referrer_ids, referrers.count)
                 return
         warning = t("It is deleted immediately. You can restore it from the history.")
         name = id.key.partition("/")[0] if id.kind == "access_domain" else id.key
@@ -152,24 +158,24 @@ class OperationButtons:
             self._session.replace_draft(self._session.draft.without(id))
 
 
-async def _show_users(t: Translator, id: DocumentId, users: Sequence[DocumentId], count: int) -> None:
+async def _show_referrers(t: Translator, id: DocumentId, referrers: Sequence[DocumentId], count: int) -> None:
     """Lists some of the documents that refer to a document, as links, and says how many others there are."""
     with titled_dialog(t("{name} is in use", name=id.key), "plan") as dialog:
         Text("p", t("It can be deleted when nothing refers to it any more. Remove it first from:"))
         with ui.element("ul").classes("users"):
-            for kind, key in users:
+            for kind, key in referrers:
                 with ui.element("li"):
                     Text("span", f"{kind_name(t, kind)} ", "quiet")
                     ui.link(display_name(kind, key), object_path(kind, key))
-            if count > len(users):
-                Text("li", t("… and {count} more", count=count - len(users)), "quiet")
+            if count > len(referrers):
+                Text("li", t("… and {count} more", count=count - len(referrers)), "quiet")
         with ui.element("div").classes("actions"):
             ui.button(t("Close"), on_click=dialog.close).props("autofocus")
     await dialog_result(dialog)
 
 
 class FormButtons:
-    """Edit the document, or add a new one to it. Saving a form changes the draft."""
+    """The buttons that edit a document, or add a new member to it. Saving one of their forms changes the draft."""
 
     def __init__(self, session: DraftSession) -> None:
         self._session = session
@@ -189,18 +195,19 @@ class FormButtons:
     async def open(self, id: DocumentId) -> None:
         """Opens the form of an existing document."""
         if self._session.document(id) is not None:
-            self._take_over(await self._form(id.kind, id.key).ask())
+            self._add_to_draft(await self._form(id.kind, id.key).ask())
 
     async def _add(self, owner: DocumentId) -> None:
         """Opens the form of a new document, which is then added to `owner`."""
         session = self._session
         _, kind = REFERENCES[owner.kind]
-        defaults = RelatedDocuments(session.state, session.draft).defaults(kind, values_of(session.document(owner)))
-        saved = await self._form(kind, None, defaults, can_apply=False).ask()
+        related = RelatedDocuments(session.state, session.draft)
+        defaults = related.defaults(kind, values_of(session.document(owner)))
+        saved = await self._form(kind, key=None, defaults=defaults, can_apply=False).ask()
         document = session.document(owner)  # others may have changed it meanwhile
         if saved is None or document is None:
             return
-        self._take_over(saved)
+        self._add_to_draft(saved)
         if isinstance(document, Address):
             monitors = (*document.monitors, MonitorReference(monitor=saved.key))
             session.change_document(document.model_copy(update={"monitors": monitors}))
@@ -216,7 +223,8 @@ class FormButtons:
         can_apply = can_apply and not session.draft.changes
         return FormDialog(session.ctx, session.state, kind, key, session.draft, label, defaults, can_apply=can_apply)
 
-    def _take_over(self, saved: SavedForm | None) -> None:
+    def _add_to_draft(self, saved: SavedForm | None) -> None:
+        """Adds the changes of a saved form to the draft. If the form has written them itself, records that write."""
         if saved is None:
             return
         if saved.applied is not None:
@@ -257,20 +265,24 @@ def _draw_override(t: Translator, name: str, state: Forced, meaning: str, fields
 
     def read() -> Override:
         if not reason.value.strip():
-            raise DocumentError([Problem("", "reason", text(t("Say why, so that others know when it may end.")))])
-        end = round(time.time()) + duration.value * HOUR if duration.value else None
-        body = {"name": name, "state": state, "reason": reason.value, "expires": end, "alert": alert.value}
-        return read_document(Override, body, lambda path: "")
+            message = text(t("Say why, so that others know when it may end."))
+            raise DocumentError([Problem(place="", field="reason", reason=message)])
+        expires = round(time.time()) + duration.value * HOUR if duration.value else None
+        body = {"name": name, "state": state, "reason": reason.value, "expires": expires, "alert": alert.value}
+        return read_document(Override, body, locate=lambda path: "")
 
     return read
 
 
 async def override_address(ctx: PageContext, name: str, state: Forced = "drain") -> ApplyResult | None:
-    """Writes an override after one dialog, which asks for the reason and shows what changes. None if the user
-    cancelled."""
+    """Opens a dialog that asks for the reason and shows what changes, and then writes the override.
+
+    Returns the result of the write, or None if the user cancelled.
+    """
     t = ctx.t
     client = ctx.client
     title, action, meaning = _override_texts(t, name, state)
+    # The plan is made before the user has typed a reason, so it uses a placeholder.
     plan = await ctx.call(client.plan, [Override(name=name, state=state, reason="…")])
 
     def draw(fields: Fields) -> Callable[[], Awaitable[ApplyResult]]:
