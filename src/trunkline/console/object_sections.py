@@ -1,6 +1,7 @@
 """The sections of the page of a pool, an address or a monitor.
 
-Each function draws one section, and returns a function that updates it if it needs one.
+Each `draw_…` function draws one section. If the section must follow the node's state, the function returns another
+function that updates it.
 """
 
 from __future__ import annotations
@@ -42,7 +43,7 @@ from trunkline.results.status import AddressStatus, MonitorStatus
 LINKS_PER_PAGE = 10
 
 MAX_REVISIONS = 10
-"""Revisions that are listed, the newest first."""
+"""How many revisions the change history lists, the newest first."""
 
 
 class Link(NamedTuple):
@@ -60,7 +61,7 @@ class LinkList:
     def __init__(self, t: Translator, title: str, empty_text: str, *, reasons: bool = False) -> None:
         self._t = t
         self._title = title
-        self._reasons = reasons
+        self._shows_reasons = reasons
         self._heading = Text("h3", title)
         self._rows = Rows[DocumentId, Link](ui.element("ul").classes("object-links"), self._draw, empty_text)
 
@@ -76,7 +77,7 @@ class LinkList:
         def show(link: Link) -> None:
             state = state_of(link.row) if link.row else UNKNOWN
             reason = ""
-            if self._reasons and link.row and state not in (UP, DISABLED):
+            if self._shows_reasons and link.row and state not in (UP, DISABLED):
                 reason = reason_text(self._t, link.row)
             item.show(anchor, chip(self._t, state), span(link.note, "quiet"), span(reason, "quiet block"))
 
@@ -93,7 +94,7 @@ def draw_members(session: DraftSession, id: DocumentId) -> Update:
 
     def show(state: ConsoleState) -> None:
         document = state.documents[id]
-        notes = _notes(t, document)
+        notes = _member_notes(t, document)
         member_ids = dict.fromkeys(members(document))
         pager.show([Link(member, state.rows.get(member), notes.get(member.key, "")) for member in member_ids])
 
@@ -102,12 +103,12 @@ def draw_members(session: DraftSession, id: DocumentId) -> Update:
 
 
 def _checked_target(reference: MonitorReference) -> str:
-    """The endpoint and the port, as far as the reference names them."""
+    """What a monitor checks in place of the address itself: the reference's endpoint and port, if it has them."""
     endpoint = reference.endpoint or ""
     return join_host_port(endpoint, reference.port) if reference.port else endpoint
 
 
-def _notes(t: Translator, document: Document) -> dict[str, str]:
+def _member_notes(t: Translator, document: Document) -> dict[str, str]:
     """Name of a member → its note: what a monitor checks, or the weight or lines that the pool's policy uses."""
     match document:
         case Address():
@@ -120,7 +121,7 @@ def _notes(t: Translator, document: Document) -> dict[str, str]:
 
 
 def draw_users(session: DraftSession, id: DocumentId) -> None:
-    """Draws what uses the object, directly or not: a list for each kind, with problems first."""
+    """Draws the objects that use this object, directly or indirectly: a list for each kind, with problems first."""
     t = session.ctx.t
     kind = id.kind
     texts = {
@@ -128,9 +129,10 @@ def draw_users(session: DraftSession, id: DocumentId) -> None:
         "pool": (t("Used by pools"), t("No pool uses it.")),
         "access_domain": (t("Used by access domains"), t("No access domain uses it.")),
     }
-    while kind in USER_KINDS:
+    while kind in USER_KINDS:  # from monitors to addresses, to pools, to access domains
         kind = USER_KINDS[kind]
-        session.tasks.append(_draw_users(session, LinkList(t, *texts[kind]), kind, id))
+        title, empty_text = texts[kind]
+        session.tasks.append(_draw_users(session, LinkList(t, title, empty_text), kind, used=id))
 
 
 def _draw_users(session: DraftSession, links: LinkList, kind: str, used: DocumentId) -> StatusPager[ObjectStatus]:
@@ -143,20 +145,20 @@ def _draw_users(session: DraftSession, links: LinkList, kind: str, used: Documen
 def draw_settings(session: DraftSession, id: DocumentId) -> Update:
     """Draws the object's settings, and how soon a failure is detected."""
     t = session.ctx.t
-    revision = -1
+    shown_revision = -1
     Text("h3", t("Settings"))
-    listed = MarkupElement("dl", classes="facts")
-    sentence = Text("p", classes="failover")
+    settings_list = MarkupElement("dl", classes="facts")
+    failover_text = Text("p", classes="failover")
 
     def show(state: ConsoleState) -> None:
-        nonlocal revision
-        if state.revision == revision:
+        nonlocal shown_revision
+        if state.revision == shown_revision:
             return
-        revision = state.revision
+        shown_revision = state.revision
         body = values_of(state.documents[id])
-        listed.show(facts(dict(main_settings(t, id.kind, body))))
+        settings_list.show(facts(dict(main_settings(t, id.kind, body))))
         reason = failover_time(id.kind, body, RelatedDocuments(state, Draft()))
-        sentence.set_text(t.reason(reason) if reason else "")
+        failover_text.set_text(t.reason(reason) if reason else "")
 
     return show
 
@@ -173,28 +175,32 @@ def draw_results(session: DraftSession, id: DocumentId) -> Update | None:
 def reason_text(t: Translator, row: ObjectStatus) -> str:
     """Why a row has its state. Empty for an address that is up, because its checks show newer results."""
     if isinstance(row, MonitorStatus):
-        up = t("{up} of {count} addresses up", up=row.succeeding, count=row.checks)
-        return up if row.checks else t("No address uses it.")
+        count_text = t("{up} of {count} addresses up", up=row.succeeding, count=row.checks)
+        return count_text if row.checks else t("No address uses it.")
     if isinstance(row, AddressStatus) and state_of(row) is UP:
         return ""
     return t.reason(row.reason)
 
 
 def main_settings(t: Translator, kind: str, body: Values) -> Iterator[tuple[str, str]]:
-    """Label and value of each main setting. Another setting is included only if it differs from its default, or if it
-    applies only because of the value of some other setting."""
+    """Yields the label and the value of each setting that is worth showing.
+
+    The main settings are always shown. A setting that the form has under "More" is shown only if it differs from its
+    default, or if it applies only because of the value of some other setting.
+    """
     layout = LAYOUTS[kind]
     fields = KINDS[kind].model_for(body).model_fields
     for field in layout.fields:
         value = body.get(field.name)
-        if field.name in ("name", "enabled") or value in (None, "", [], {}) or not field.applies(body):
+        is_empty = value in (None, "", [], {})
+        if field.name in ("name", "enabled") or is_empty or not field.applies(body):
             continue
         is_conditional = not field.applies({})
         if field not in layout.others or is_conditional or value != fields[field.name].default:
-            yield t(field.label), _value(t, field, value)
+            yield t(field.label), _value_text(t, field, value)
 
 
-def _value(t: Translator, field: Field, value: Json) -> str:
+def _value_text(t: Translator, field: Field, value: Json) -> str:
     if isinstance(value, bool):
         return t("yes") if value else t("no")
     if isinstance(value, Mapping):
@@ -208,7 +214,7 @@ def _value(t: Translator, field: Field, value: Json) -> str:
 
 
 def draw_history(session: DraftSession, id: DocumentId) -> Update:
-    """Draws the history, and reads it again after each change of documents."""
+    """Draws the object's change history, and reads it again after each change of documents."""
     if session.document(id) is None:
         return lambda state: None
     with ui.element("section"):
@@ -220,7 +226,7 @@ def draw_history(session: DraftSession, id: DocumentId) -> Update:
         if not rows.is_deleted:
             with rows.clear():
                 for row in revisions:
-                    _draw_revision(session, id, row, revisions[0].revision)
+                    _draw_revision(session, id, row, newest=revisions[0].revision)
 
     refresh = RefreshTask(read)
     return lambda state: refresh.request_for(state.revision)
@@ -232,9 +238,9 @@ def _draw_revision(session: DraftSession, id: DocumentId, row: HistoryEntry, new
     change = next(change for change in row.changes if (change.kind, change.key) == id)
     before = change.before
     after = change.after
-    names = past_fields(t, id.kind, before, after) if before and after else t(change_kind(change))
+    summary = past_fields(t, id.kind, before, after) if before and after else t(change_kind(change))
     with ui.element("li"):
-        MarkupElement("div", span(f"{row.revision} · {row.by} · "), ago(t, row.at), span(f" · {names}"))
+        MarkupElement("div", span(f"{row.revision} · {row.by} · "), ago(t, row.at), span(f" · {summary}"))
         if row.why:
             Text("div", t.change_reason(row.why), "quiet")
         if before and after and session.ctx.may_change(id.kind):
@@ -243,8 +249,9 @@ def _draw_revision(session: DraftSession, id: DocumentId, row: HistoryEntry, new
 
 
 async def _restore(session: DraftSession, id: DocumentId, body: Json, newest: int) -> None:
-    """Restores a version into the draft. Stored bodies do not repeat the fields of the key."""
+    """Puts an earlier version of a document into the draft."""
     await session.ctx.wait_for_revision(newest)
+    # A stored body lacks the fields of the key, so they are added.
     name, _, type = id.key.partition("/")
     key = {"name": name, "type": type} if type else {"name": name}
     session.change_document(parse_document(id.kind, key | body))

@@ -9,7 +9,7 @@ from trunkline.console.parts.widgets import Text, dialog_buttons, dialog_result,
 
 
 async def ask_whether_whole(t: Translator, file: str) -> bool | None:
-    """Whether the file replaces the whole zone; None if the user cancelled."""
+    """Asks whether the file replaces the whole zone (True) or is added to it (False). None if the user cancelled."""
     title = t("Import {file}", file=file)
     meanings = {
         False: t("Record sets with the same name and type as in the file are replaced. All others stay."),
@@ -18,7 +18,7 @@ async def ask_whether_whole(t: Translator, file: str) -> bool | None:
     with titled_dialog(title) as dialog:
         choice = named(ui.radio({False: t("Add and replace"), True: t("Replace the zone")}, value=False), title)
         Text("p", classes="quiet").props("role=status").bind_text_from(choice, "value", meanings.get)
-        _, preview = dialog_buttons(dialog, t("Cancel"), t("Preview"), lambda: dialog.submit(choice.value))
-        preview.props("autofocus")
+        _, preview_button = dialog_buttons(dialog, t("Cancel"), t("Preview"), lambda: dialog.submit(choice.value))
+        preview_button.props("autofocus")
     is_whole: bool | None = await dialog_result(dialog)
     return is_whole

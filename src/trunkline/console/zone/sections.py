@@ -118,7 +118,7 @@ def draw_unconfirmed(ctx: PageContext, zone: str) -> RefreshTask:
 
 
 class DynamicRecords:
-    """The records from dynamic updates. The section is hidden without such records and without keys for updates."""
+    """The records from dynamic updates. The section is hidden if the zone has neither such records nor update keys."""
 
     def __init__(self, ctx: PageContext, zone: Zone) -> None:
         self._ctx = ctx
@@ -131,16 +131,21 @@ class DynamicRecords:
         self.show(zone)
 
     def show(self, zone: Zone) -> None:
-        """Shows the records of the node's version of the zone."""
+        """Shows the dynamic records of `zone`, which is the node's version of the zone and not a draft."""
         records = [RecordInput.of(record, self._zone) for record in zone.dynamic_records]
-        keys = ", ".join(dict.fromkeys(permission.key.name for permission in zone.updates))
+        key_names = dict.fromkeys(permission.key.name for permission in zone.updates)  # without duplicates
+        keys = ", ".join(key_names)
         self._keys.set_text(self._t("Tools write them with these keys: {keys}", keys=keys) if keys else "")
         self._table.show({f"{record.name} {record.type}": record for record in records})
         self._section.set_visibility(bool(records or keys))
 
     def _cells(self, record: RecordInput) -> tuple[str | Cell, ...]:
-        texts = record.name, record.type, record.ttl or self._t("default")
-        return *(Cell(text, "mono") for text in texts), Cell(record.data, "mono value")
+        return (
+            Cell(record.name, "mono"),
+            Cell(record.type, "mono"),
+            Cell(record.ttl or self._t("default"), "mono"),
+            Cell(record.data, "mono value"),
+        )
 
     def _draw_actions(self, key: str) -> None:
         name, _, type_ = key.rpartition(" ")

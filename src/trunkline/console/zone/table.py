@@ -20,7 +20,10 @@ from trunkline.errors import TrunklineError
 
 @dataclass(frozen=True, slots=True)
 class RowActions:
-    """The actions of a row. `save` takes the inputs of a row into the draft, or returns the error."""
+    """What the buttons of a row do. Each function takes the row's number.
+
+    `save` stores the row's inputs in the draft and returns None, or returns the error if they are invalid.
+    """
 
     save: Callable[[int, RecordInput], Awaitable[TrunklineError | None]]
     delete: Callable[[int], None]
@@ -28,8 +31,10 @@ class RowActions:
 
 
 class RecordRowView:
-    """A row of the table, as text or with inputs. `access_domains` has (name, type) of the access domains that share
-    the row's name."""
+    """A row of the table, which shows either text or inputs.
+
+    `access_domains` are the name and the type of each access domain that has the same name as the row.
+    """
 
     def __init__(
         self,
@@ -52,11 +57,11 @@ class RecordRowView:
 
     @property
     def editing(self) -> bool:
-        """Whether it shows inputs."""
+        """Whether the row shows inputs."""
         return self._fields is not None
 
     def typed(self) -> RecordInput:
-        """The current inputs."""
+        """What the user has typed into the row's inputs."""
         return RecordInput(**{name: field.value or "" for name, field in self._inputs.items()})
 
     def show(self, row: RecordRow) -> None:
@@ -86,7 +91,8 @@ class RecordRowView:
                 type_input = ui.input(value=shown.type)
                 self._draw_field("type", type_input, self._t("Record type"))
                 options = (html_tag("option", {"value": type_}) for type_ in TYPES)
-                MarkupElement("datalist", *options).props(f"id={type_input.html_id}-datalist")  # the input refers to it
+                # The framework's input refers to a list of suggestions with this ID.
+                MarkupElement("datalist", *options).props(f"id={type_input.html_id}-datalist")
             with ui.element("td"):
                 self._draw_field("ttl", ui.input(value=shown.ttl), self._t("TTL"))
             with ui.element("td"):
@@ -95,7 +101,7 @@ class RecordRowView:
                 self._draw_field("data", value, self._t("Value"))
             with ui.element("td").classes("row-actions"):
                 ui.button(self._t("Save"), on_click=self.save)
-                ui.button(self._t("Cancel"), on_click=self._leave).props("flat")
+                ui.button(self._t("Cancel"), on_click=self._cancel).props("flat")
         if typed is None:
             self._inputs["name"].run_method("focus")
 
@@ -111,14 +117,15 @@ class RecordRowView:
             self._close()
         return not error
 
-    def _leave(self) -> None:
+    def _cancel(self) -> None:
+        """Cancels the editing. A new row that was never saved is removed."""
         if self.row.mark == "new" and self.row.after == RecordInput():
             self._actions.delete(self.row.number)
         else:
             self._close()
 
     def _close(self) -> None:
-        """Shows text again, and returns the keyboard focus."""
+        """Shows the row as text again, and moves the keyboard focus to its first button."""
         if self._tr.is_deleted:  # it was redrawn meanwhile
             return
         if self.editing:
@@ -130,7 +137,7 @@ class RecordRowView:
         assert self._fields is not None
         field.props(f'outlined dense hide-bottom-space autocomplete=off spellcheck=false label="{label}"')
         field.classes("mono")
-        field.on("keydown.escape", self._leave)
+        field.on("keydown.escape", self._cancel)
         field.on("keydown.enter.ctrl" if name == "data" else "keydown.enter", self.save)
         self._inputs[name] = self._fields.add(name, field)
 
@@ -157,7 +164,7 @@ class RecordRowView:
     def _button(self, icon: str, label: str, action: Callable[[], None]) -> Text:
         """A plain HTML button. The table has many, and the framework's buttons cost three times as much."""
         button = Text("button", icon, "material-icons icon-button").props("type=button")
-        return named(button, label).on("click", action, [])
+        return named(button, label).on("click", action, args=[])
 
 
 TYPES = ("A", "AAAA", "CNAME", "MX", "TXT", "NS", "SRV", "CAA", "PTR", "HTTPS", "SVCB")
@@ -165,9 +172,9 @@ TYPES = ("A", "AAAA", "CNAME", "MX", "TXT", "NS", "SRV", "CAA", "PTR", "HTTPS", 
 
 
 class RecordTable:
-    """Shows a draft, one page at a time; without buttons for users who cannot edit.
+    """Shows the records of a draft, one page at a time. Users who may not write get no buttons.
 
-    `access_domains` are (name, type) pairs. `on_draw` is called when `names` has changed. A row that is being edited
+    `on_draw` is called after each redraw of the list, because `names` may then have changed. A row that is being edited
     stays visible, whatever the search text is.
     """
 
@@ -202,15 +209,18 @@ class RecordTable:
         return {absolute(view.row.shown.name, zone) for view in self._views.values()}
 
     def show(self, draft: ZoneDraft, access_domains: Collection[tuple[str, str]]) -> None:
-        """Redraws only the rows that changed. Rows that are being edited are not redrawn, because text that the browser
-        has not sent yet would be lost."""
-        before = self._draft
+        """Shows the draft. `access_domains` are the (name, type) pairs of the access domains that rows link to.
+
+        Only the rows that changed are redrawn. A change of the access domains does not redraw a row that is being
+        edited, because text that the browser has not sent yet would be lost.
+        """
+        previous_draft = self._draft
         self._draft = draft
         access_domains_changed = access_domains != self._access_domains
         self._access_domains = access_domains
-        if before is None:
+        if previous_draft is None:
             self._rows.show({})
-        if before is None or [row.number for row in before.rows] != [row.number for row in draft.rows]:
+        if previous_draft is None or _row_numbers(previous_draft) != _row_numbers(draft):
             self._draw()
             return
         for row in draft.rows:
@@ -220,7 +230,7 @@ class RecordTable:
                     view.show(row)
 
     def forget(self) -> None:
-        """Forgets open inputs and the current page: a different draft follows."""
+        """Drops the open inputs and the drawn rows. Call this before `show` with an unrelated draft."""
         self._draft = None
         self._views = {}
 
@@ -243,11 +253,11 @@ class RecordTable:
     def _draw(self) -> None:
         if self._draft is None:
             return
-        editing = {number for number, view in self._views.items() if view.editing}
+        editing_numbers = {number for number, view in self._views.items() if view.editing}
         search_text = (self._search.value or "").strip().lower()
         matches = [row for row in self._draft.rows if search_text in _row_text(row)]
         page_rows = self._pager.current_rows(matches)
-        open_rows = [row for row in self._draft.rows if row.number in editing and row not in page_rows]
+        open_rows = [row for row in self._draft.rows if row.number in editing_numbers and row not in page_rows]
         self._empty_note.set_visibility(not matches)
         self._rows.show({row.number: row for row in (*open_rows, *page_rows)})
         self._views = {number: self._views[number] for number in self._rows.current}
@@ -275,6 +285,10 @@ class RecordTable:
         assert self._draft is not None
         name = absolute(row.shown.name, self._draft.name)
         return [(domain_name, type_) for domain_name, type_ in self._access_domains if domain_name == name]
+
+
+def _row_numbers(draft: ZoneDraft) -> list[int]:
+    return [row.number for row in draft.rows]
 
 
 def _row_text(row: RecordRow) -> str:
