@@ -33,7 +33,7 @@ async def test_an_open_store_reports_damage_that_no_query_meets(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(sqlite_damage, "MIN_INTERVAL", 0.0)
-    monkeypatch.setattr(sqlite_damage, "MAX_SHARE", 1.0)
+    monkeypatch.setattr(sqlite_damage, "MAX_SHARE_OF_TIME", 1.0)
     path = tmp_path / "store.sqlite"
     store = await filled(path)
     find_damage = Mock(wraps=sqlite_damage.find_damage)

@@ -1,9 +1,9 @@
 """The interface of all stores: read all documents, write with conditions, watch, history and logs.
 
 A document is a JSON object that is identified by its kind and key, such as the address `telecom-1`. The whole store has
-one revision, which each write that changes something increases by one; an empty store is at revision 0. A document has
-the revision of its last change. Logs do not change the revision. tests/store/test_contract.py checks these rules for
-every store.
+one revision number. It is 0 in an empty store, and increases by one with each write that changes something. The
+revision of a document is the revision of the write that last changed it. Log entries do not change the revision.
+tests/store/test_contract.py checks these rules for every store.
 """
 
 from __future__ import annotations
@@ -18,18 +18,18 @@ from trunkline.errors import Conflict, DocumentError, Problem
 from trunkline.reasons.reason import Reason
 from trunkline.store.json_object import AsDictionary
 
-_PRINTABLE = re.compile(r"[\x20-\x7e]{1,64}")
+_VALID_IDEMPOTENCY_KEY = re.compile(r"[\x20-\x7e]{1,64}")
 
 Revision = int
-"""0 is the empty store; a document at revision 0 does not exist."""
+"""The number of a version of the store. An empty store is at revision 0, and so is a document that does not exist."""
 
 Body = Annotated[Mapping[str, Any], AsDictionary()]
-"""A JSON object. What a store returns is a copy, so changing it does not change the store."""
+"""The content of a document or log entry, as a JSON object. A store returns copies, which the caller may change."""
 
 
 @dataclass(frozen=True, slots=True)
 class StoredDocument:
-    """An object in the store; `revision` is that of its last change."""
+    """An object in the store. `revision` is the revision of the write that last changed the object."""
 
     kind: str
     key: str
@@ -39,15 +39,14 @@ class StoredDocument:
 
 @dataclass(frozen=True, slots=True)
 class Edit:
-    """The change of one document in a write: its new body, or None to delete it.
-
-    `expected` is the revision that the document must be at: 0 if it must not exist, None for any.
-    """
+    """The request to create, replace or delete one document, as a part of a write."""
 
     kind: str
     key: str
     body: Body | None
+    """The new body, or None to delete the document."""
     expected: Revision | None = None
+    """The revision that the document must be at. 0 means that it must not exist; None accepts any revision."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,7 +59,10 @@ class Contents:
 
 @dataclass(frozen=True, slots=True)
 class StoredChange:
-    """The change of one object by a write: `before` is None if it was created, `after` if it was deleted."""
+    """How a write changed one object.
+
+    `before` is None if the write created the object. `after` is None if the write deleted the object.
+    """
 
     kind: str
     key: str
@@ -70,9 +72,11 @@ class StoredChange:
 
 @dataclass(frozen=True, slots=True)
 class Write:
-    """One write: its revision, time (seconds since the epoch), author, reason and changes, in the order of its edits.
+    """One write in the history of the store.
 
-    `why` is the reason. `left_out` is the number of changes that are missing because fewer were requested.
+    `at` is its time in seconds since the epoch, `by` its author, and `why` the reason that the author gave. `changes`
+    are in the order of the edits that made them. `left_out` is the number of changes that are missing because only the
+    first few were requested.
     """
 
     revision: Revision
@@ -87,28 +91,31 @@ class Write:
 class IdempotencyKey:
     """A client's key for a write, so that a repeated request is executed once.
 
-    `value` is 1 to 64 printable ASCII characters; `digest` identifies the content of the request.
-    `former_digest` is the digest that the same request had before its sender was renamed.
-
     Raises DocumentError for an invalid `value`.
     """
 
     value: str
+    """The key that the client chose: 1 to 64 printable ASCII characters."""
     digest: str
+    """A hash of the content of the request."""
     former_digest: str = ""
+    """The digest that the same request had before its sender was renamed."""
 
     def __post_init__(self) -> None:
-        if not _PRINTABLE.fullmatch(self.value):
+        if not _VALID_IDEMPOTENCY_KEY.fullmatch(self.value):
             reason = Reason("client_token_invalid", given=repr(self.value[:80]))
             raise DocumentError([Problem("client token", "", reason)])
 
     @classmethod
     def of(cls, value: str, request: bytes) -> Self:
-        """The key for a request, which is given as all bytes that decide what it would write."""
+        """The key with the digest of a request. `request` must contain everything that decides what is written."""
         return cls(value, hashlib.sha256(request).hexdigest())
 
     def refuse_other(self, digest: str, revision: int) -> None:
-        """Raises Conflict if the key's earlier use, with that digest and at that revision, was for another request."""
+        """Raises Conflict if this key was first used for another request.
+
+        `digest` and `revision` are those that were stored when the key was first used.
+        """
         if digest not in (self.digest, self.former_digest):
             raise Conflict(
                 f"the client token {self.value} was used for another request already, answered at revision {revision}: "
@@ -120,7 +127,7 @@ class IdempotencyKey:
 class UsedToken:
     """An idempotency key that was used, with the revision, time, author and reason of its write.
 
-    `made` is whether the write made a new revision.
+    `made` is whether the write changed something, and therefore made a new revision.
     """
 
     value: str
@@ -148,7 +155,7 @@ TABLE = "table"
 """The log of changes to the line table."""
 
 MOMENT = "moment"
-"""The log with one entry for all changed answers of the same time."""
+"""The log that has one combined entry for all answers that changed at the same time."""
 
 LIMITED_LOGS = (SWITCH, MOMENT, ALERT, DELIVERY, STATUS)
 """Logs whose total size is limited, because they grow even if no operator changes anything."""
@@ -156,9 +163,10 @@ LIMITED_LOGS = (SWITCH, MOMENT, ALERT, DELIVERY, STATUS)
 
 @dataclass(frozen=True, slots=True)
 class LogEntry:
-    """A log entry about one subject, such as address telecom-1, at one time (seconds since the epoch).
+    """A log entry about one subject at one time (seconds since the epoch).
 
-    The store assigns `number`, which increases over all logs and is never reused.
+    The subject is identified by `kind` and `key`, such as the address `telecom-1`. The store assigns `number` from one
+    increasing sequence for all logs, and never reuses a number.
     """
 
     log: str
@@ -170,22 +178,23 @@ class LogEntry:
 
 
 Recheck = Callable[[Revision], Awaitable[Revision]]
-"""Checks the edits of a write against the documents at the given revision or later. Returns the revision that it
-checked, or raises Conflict if the edits do not fit."""
+"""A function that validates the edits of a write again, against the documents at the given revision or a later one.
+
+It returns the revision that it validated them against, or raises Conflict if they are no longer valid."""
 
 
 class Store(Protocol):
     """Stores documents and logs. Every method raises StoreUnreadable if the storage fails or the store is closed."""
 
     async def read(self, *kinds: str) -> Contents:
-        """All documents at the current revision; with `kinds` only those kinds."""
+        """All documents at the current revision. If `kinds` are given, only the documents of these kinds."""
         ...
 
     async def read_at(self, revision: Revision) -> Contents:
         """All documents at that revision; 0 is the empty store.
 
         Raises NotFound for a future revision, or if the history does not go back that far. If the last change of a
-        document was pruned from the history, its revision is the last pruned one.
+        document was pruned from the history, the document is returned with the newest revision that was pruned.
         """
         ...
 
@@ -194,14 +203,14 @@ class Store(Protocol):
         ...
 
     async def catch_up(self) -> Revision:
-        """The revision of the last write at any node that shares these documents, once this store has that write.
+        """Waits until this store has the last write of all nodes that share its documents. Returns that revision.
 
         Raises StoreNotWritable if that revision cannot be determined.
         """
         ...
 
     async def first_revision(self) -> Revision:
-        """The first revision in the history, which is complete from there on; 1 as long as nothing was pruned."""
+        """The oldest revision in the history, which also has all later ones. It is 1 until something is pruned."""
         ...
 
     async def write(
@@ -224,21 +233,24 @@ class Store(Protocol):
         Edits without an effect make no revision. Raises Conflict if the store is not at `expected`, or if a document is
         not at the revision that its edit expects. Raises ValueError for two edits of the same document.
 
-        A store that other nodes write to may be past `expected`; it accepts the edits if `recheck` finds that they fit.
+        If other nodes write to the same store, its revision may already be higher than `expected`. Such a store calls
+        `recheck`, and accepts the edits if they are still valid.
 
         A cancelled caller does not know whether the write was made, but it was made completely or not at all.
         """
         ...
 
     async def written_with(self, idempotency_key: IdempotencyKey) -> Write | None:
-        """The write with this idempotency key; None if there is none. A write that had no effect has no changes.
+        """The write that was made with this idempotency key; None if the key is unused.
+
+        If that write had no effect, it is returned with an empty `changes`.
 
         Raises Conflict if the key belongs to another request. Keys are pruned with the history.
         """
         ...
 
     def watch(self, after: Revision) -> AsyncIterator[Write]:
-        """All writes after that revision in order, each exactly once, then future ones as they are made.
+        """Yields all writes after that revision, in order and each exactly once. Then yields new writes as they happen.
 
         Raises StoreUnreadable if the next write was pruned; the caller must then read all documents again. The
         iterator ends when the store is closed.
@@ -258,11 +270,12 @@ class Store(Protocol):
         changes: int | None = None,
         contains: str | None = None,
     ) -> tuple[Write, ...]:
-        """The last `limit` writes, newest first; with `before` only those older than that revision.
+        """The last `limit` writes, newest first. If `before` is given, only writes with a lower revision count.
 
         `since` and `until` are inclusive times; `by` is the author. `kind`, `key` and `contains` select documents: only
-        writes that changed them are returned, and only with these changes. `contains` is searched in the key, ignoring
-        the case of ASCII letters. `changes` limits the number of changes in each write.
+        writes that changed such a document are returned, and their changes of other documents are omitted. `contains`
+        matches any part of the key, ignoring the case of ASCII letters. `changes` is the maximum number of changes that
+        are returned for each write.
         """
         ...
 
@@ -289,10 +302,10 @@ class Store(Protocol):
         limit: int = 100,
         before: int | None = None,
     ) -> tuple[LogEntry, ...]:
-        """The last `limit` entries of a log, newest first; with `before` only those with a lower number.
+        """The last `limit` entries of a log, newest first. If `before` is given, only lower entry numbers count.
 
-        `since` and `until` are inclusive times; `contains` is searched, ignoring case, in the key and all texts of the
-        body.
+        `since` and `until` are inclusive times. `contains` matches any part of the key or of a string in the body,
+        ignoring case.
         """
         ...
 
@@ -303,7 +316,8 @@ class Store(Protocol):
     async def prune(self, log: str, before: float) -> None:
         """Deletes entries from before that time.
 
-        In the log STATUS, each subject keeps its last entry, so that `last_per_subject` remains correct from then on.
+        In the log STATUS, each subject keeps its last entry from before that time, so that `last_per_subject` remains
+        correct for all later times.
         """
         ...
 
@@ -319,7 +333,7 @@ class Store(Protocol):
         ...
 
     def cause_of_delay(self) -> Reason:
-        """What a write that takes long is waiting for at this moment."""
+        """Why a slow write has not finished yet: what the store is waiting for at this moment."""
         ...
 
     async def close(self) -> None:

@@ -20,7 +20,7 @@ from trunkline.store.json_object import JsonObject, encode
 from trunkline.store.zone_text import zone_of, zone_text
 
 Parsed = Mapping[Key, tuple[Body, Document]]
-"""JSON objects with the documents that they were parsed as, or written from."""
+"""By kind and key: a JSON body, and the document that it stands for. Such a body need not be parsed again."""
 
 
 def edit_of(document: Document, expected: int | None = None) -> Edit:
@@ -51,17 +51,17 @@ def config_of(contents: Contents, known: Config | None = None) -> Config:
 
     Documents that are unchanged since the `known` config are reused instead of being parsed again.
     """
-    known = known or Config()
+    previous = known or Config()
     documents: dict[Key, Document] = {}
     revisions: dict[Key, int] = {}
     for stored in contents.documents:
         if stored.kind not in KINDS:
             continue
         key = (stored.kind, stored.key)
-        if known.revisions.get(key) == stored.revision:
-            documents[key] = known.documents[key]
+        if previous.revisions.get(key) == stored.revision:
+            documents[key] = previous.documents[key]
         else:
-            documents[key] = document_of(stored.kind, stored.key, stored.body, known)
+            documents[key] = document_of(stored.kind, stored.key, stored.body, previous)
         revisions[key] = stored.revision
     return Config(contents.revision, documents, revisions)
 
@@ -69,9 +69,10 @@ def config_of(contents: Contents, known: Config | None = None) -> Config:
 def config_after(
     config: Config, written: Write, known: Parsed = MappingProxyType({}), candidate: Config | None = None
 ) -> Config:
-    """The config after one more write. Documents that are `known` are not parsed again.
+    """The config after one more write. The documents in `known` are reused instead of being parsed again.
 
-    If the write was derived from the config `candidate`, that config is returned, at the revision of the write.
+    `candidate` is the config that the write was meant to produce. If it matches the write, it is returned with the new
+    revision, which saves building an equal config.
     """
     changes = [change for change in written.changes if change.kind in KINDS]
     keys = [(change.kind, change.key) for change in changes]
@@ -89,12 +90,12 @@ def config_after(
 
 
 def _are_all_known(changes: Iterable[StoredChange], known: Parsed) -> bool:
-    """Whether every document that the changes write is known."""
+    """Whether `known` has every document that the changes create or replace."""
     return all(change.after is None or _known_document(change, known) for change in changes)
 
 
 def _known_document(change: StoredChange, known: Parsed) -> Document | None:
-    """The document that a change writes, if it is known with the same body."""
+    """The document that a change writes, taken from `known`; None if `known` lacks it or has another body for it."""
     body, document = known.get((change.kind, change.key), (None, None))
     return document if body == change.after else None
 
@@ -102,7 +103,7 @@ def _known_document(change: StoredChange, known: Parsed) -> Document | None:
 def document_of(kind: str, key: str, body: Body, before: Config | None = None) -> Document:
     """The document with that key and JSON. Raises StoreUnreadable.
 
-    A large zone shares its unchanged record sets with its version in `before`.
+    `before` is the previous config. A large zone reuses the unchanged record sets of its version in that config.
     """
     try:
         earlier_zone = before.zones.get(key) if before and kind == Zone.kind else None

@@ -41,9 +41,9 @@ def text_changes(edits: Sequence[Edit], stored_text: Callable[[str, str], Stored
     require_distinct(edits)
     changes = []
     for edit in edits:
-        present = stored_text(edit.kind, edit.key)
-        require_document_revision(edit, present.revision if present else 0)
-        before = present.text if present else None
+        stored = stored_text(edit.kind, edit.key)
+        require_document_revision(edit, stored.revision if stored else 0)
+        before = stored.text if stored else None
         after = None if edit.body is None else encode(edit.body)
         if before != after:
             changes.append(TextChange(edit.kind, edit.key, before, after))
@@ -56,26 +56,29 @@ def require_distinct(edits: Sequence[Edit]) -> None:
         raise ValueError("two edits in one write name the same object")
 
 
-def require_document_revision(edit: Edit, present: Revision) -> None:
+def require_document_revision(edit: Edit, current_revision: Revision) -> None:
     """Raises Conflict if the document is not at the revision that the edit expects; 0 means that it does not exist."""
-    if edit.expected is None or edit.expected == present:
+    if edit.expected is None or edit.expected == current_revision:
         return
     document = Reason("document", kind=edit.kind, name=edit.key)
     if edit.expected == 0:
-        raise Conflict(Reason("document_exists", document=document, revision=present))
-    if present == 0:
+        raise Conflict(Reason("document_exists", document=document, revision=current_revision))
+    if current_revision == 0:
         raise Conflict(Reason("document_deleted", document=document, expected=edit.expected))
-    raise Conflict(Reason("document_changed", document=document, revision=present, expected=edit.expected))
+    raise Conflict(Reason("document_changed", document=document, revision=current_revision, expected=edit.expected))
 
 
-def require_store_revision(expected: Revision | None, present: Revision) -> None:
+def require_store_revision(expected: Revision | None, current_revision: Revision) -> None:
     """Raises Conflict if the store is not at the revision that the write expects."""
-    if expected is not None and expected != present:
-        raise Conflict(Reason("store_changed", revision=present, expected=expected))
+    if expected is not None and expected != current_revision:
+        raise Conflict(Reason("store_changed", revision=current_revision, expected=expected))
 
 
 def require_known_revision(revision: Revision, first: Revision, last: Revision) -> None:
-    """Raises NotFound unless the history, from `first` to `last`, has all writes after that revision."""
+    """Raises NotFound unless the documents at that revision can be rebuilt from the history.
+
+    That needs all writes after the revision. The history has the writes from revision `first` to `last`.
+    """
     if revision > last:
         raise NotFound(Reason("revision_not_yet", revision=revision, last=last))
     if revision < 0:
@@ -85,7 +88,7 @@ def require_known_revision(revision: Revision, first: Revision, last: Revision) 
 
 
 def stored_change(change: TextChange, revision: Revision) -> StoredChange:
-    """The change with objects instead of texts. `revision` is only for the error if a text cannot be read."""
+    """Converts a TextChange to a StoredChange. `revision` is used only in the error for a text that cannot be read."""
     source = (change.kind, change.key, "in the history at revision", revision)
     before = None if change.before is None else JsonObject(change.before, source)
     after = None if change.after is None else JsonObject(change.after, source)

@@ -1,4 +1,4 @@
-"""JSON objects that are kept as text, which takes less memory and time than dictionaries: most are never read."""
+"""JSON objects that are kept as text. Most are never read, so this takes less memory and time than dictionaries."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import Any
 from trunkline.errors import EntryUnreadable
 
 Source = tuple[object, ...]
-"""Words that say in an error where a text comes from, such as `("pool", "web", "in", path)`."""
+"""Where a JSON text comes from, as the words for an error message, such as `("pool", "web", "in", path)`."""
 
 _ENCODER = json.JSONEncoder(
     check_circular=False, sort_keys=True, ensure_ascii=False, allow_nan=False, separators=(",", ":")
@@ -19,7 +19,8 @@ _ENCODER = json.JSONEncoder(
 class JsonObject(Mapping[str, Any]):
     """A JSON object that is parsed when a field is first read.
 
-    Raises EntryUnreadable, which names the `source`: at once if the text is not in braces, otherwise when it is parsed.
+    An invalid text raises EntryUnreadable, whose message names the `source`. The constructor raises it if the text is
+    not enclosed in braces. Other errors are found only when the text is parsed.
     """
 
     __slots__ = ("_fields", "_source", "text")
@@ -40,7 +41,7 @@ class JsonObject(Mapping[str, Any]):
         return self._fields
 
     def parse(self) -> dict[str, Any]:
-        """The object as a new dictionary. Unlike `fields`, it is not kept in memory."""
+        """The object as a new dictionary. Unlike `fields`, this method does not cache the dictionary."""
         return decode(self.text, describe(self._source))
 
     def __getitem__(self, name: str) -> Any:
@@ -64,9 +65,9 @@ class JsonObject(Mapping[str, Any]):
 
 
 def decode(text: object, source: str) -> dict[str, Any]:
-    """The object in a JSON text. Raises EntryUnreadable, which names the `source`, if there is none."""
+    """Parses a JSON object. Raises EntryUnreadable, which names the `source`, if the text is anything else."""
     try:
-        body = json.loads(text)  # type: ignore[arg-type]  # whatever the column holds
+        body = json.loads(text)  # type: ignore[arg-type]  # a damaged column may hold any type
     except (ValueError, TypeError) as error:
         raise EntryUnreadable(f"the body of {source} is not JSON: {error} (restore the store from a backup)") from error
     if not isinstance(body, dict):
@@ -85,17 +86,17 @@ def encode(body: Mapping[str, Any]) -> str:
 
 
 def quoted(text: str) -> str:
-    """A text as a JSON string."""
+    """The text as a JSON string, with quotes and escapes."""
     return _ENCODER.encode(text)
 
 
 def fields_of(body: Mapping[str, Any]) -> Mapping[str, Any]:
-    """A body as a dictionary, which is all that other JSON libraries accept."""
+    """The body as a plain dictionary, because JSON libraries do not accept a JsonObject."""
     return body.fields if isinstance(body, JsonObject) else body
 
 
 class AsDictionary:
-    """An annotation with which Pydantic can write a body.
+    """An annotation that makes Pydantic serialize a body as a dictionary.
 
     Pydantic is imported late, because a starting node needs this module to answer DNS, and Pydantic loads slowly.
     """

@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 from trunkline.store.contract import LogEntry
 
 SEPARATOR = "\x1e"
-"""ASCII's record separator. It stands between the texts of an entry, so that a match never spans two of them."""
+"""ASCII's record separator. It separates the strings of an entry, so that a search never matches across two strings."""
 
 
 class LogQuery(NamedTuple):
@@ -24,19 +24,21 @@ class LogQuery(NamedTuple):
 
 
 class Expiry(NamedTuple):
-    """Which entries are too old: `condition` is "at < ?" or "number < ?", and `value` replaces the question mark."""
+    """Selects the log entries that are old enough to be deleted."""
 
     condition: str
+    """An SQL condition: "at < ?" or "number < ?"."""
     value: float
+    """The time or the entry number that replaces the question mark."""
 
 
 def search_text(entry: LogEntry) -> str:
-    """The key and all texts of the body, case-folded."""
+    """The text that a search looks at: the entry's key and all strings in its body, case-folded."""
     return fold(SEPARATOR.join([entry.key, *_texts(entry.body)]))
 
 
 def fold(text: str) -> str:
-    """Makes texts equal that differ only in case."""
+    """Case-folds a text, so that a comparison ignores case."""
     return text.casefold()
 
 

@@ -1,12 +1,12 @@
 """Converts a state folder of an older format. No other module knows these formats.
 
-Format 1 has only documents and their history. Format 2 adds logs and idempotency keys, and keeps several things in
-places that were meant for others:
+Format 1 has only documents and their history. Format 2 adds logs and idempotency keys. It has no tables or columns for
+the following data, and uses these workarounds:
 
 - The text of a large document is padded with line feeds.
 - The difference of a large document is in the column `changes.before`, wrapped as the TSIG secret of a zone.
-- A group of entries of the log "switch" is an entry of the log "switch group". Its `key` is the number of an entry of
-  the log "switch contents"; such entries have negative numbers.
+- A group of entries of the log "switch" is stored as one entry of the log "switch group". The `key` of that entry is
+  the number of an entry of the log "switch contents", which holds the group's members and has a negative number.
 - The files of charts list some kinds of series under the name "later".
 
 The store is converted in one transaction, so a kill or a full disk leaves it in its old format.
@@ -45,7 +45,7 @@ OLDER_FORMATS = (1, 2)
 """The formats that can be converted."""
 
 FREE_SPACE_FACTOR = 2
-"""A conversion needs this many times the size of the store as free space: for the copy, and for the transaction."""
+"""The free disk space that a conversion needs, as a multiple of the store's size: for the backup and the WAL file."""
 
 _MEGABYTE = 1_000_000
 
@@ -54,7 +54,8 @@ _MIN_PADDED_LENGTH = 200_000
 
 _DIFF_PREFIX = '{ "tsig":{"secret":'
 _DIFF_SUFFIX = "}}"
-"""In format 2, these two enclose a difference. No document has a space after its first brace."""
+"""In format 2, a difference is stored between this prefix and suffix. No real document begins with the prefix, because
+documents have no space after their first brace."""
 
 
 def format_of(connection: sqlite3.Connection) -> int:
@@ -69,18 +70,18 @@ def migrate(connection: sqlite3.Connection, path: Path) -> None:
     Raises StoreUnreadable if that fails. The store is unchanged then.
     """
     old_format = format_of(connection)
-    copy = path.with_name(f"{path.name}.format-{old_format}")
+    backup = path.with_name(f"{path.name}.format-{old_format}")
     started_at = time.monotonic()
     try:
         with translate_errors(path):
-            _copy_and_convert(connection, path, copy)
+            _copy_and_convert(connection, path, backup)
     except StoreUnreadable as error:
         reason = Reason("store_not_converted", version=old_format, known=FORMAT, cause=reason_of(error))
         raise StoreUnreadable(reason) from error
     with suppress(sqlite3.Error):  # the conversion is durable even if the WAL file stays large
         connection.execute("PRAGMA wal_checkpoint(TRUNCATE)")
     seconds = time.monotonic() - started_at
-    log.info(f"converted {path} to format {FORMAT} in {seconds:.1f} s; {copy} is a backup for the previous release")
+    log.info(f"converted {path} to format {FORMAT} in {seconds:.1f} s; {backup} is a backup for the previous release")
 
 
 def migrate_until_closed(connection: sqlite3.Connection) -> None:
@@ -90,28 +91,33 @@ def migrate_until_closed(connection: sqlite3.Connection) -> None:
 
 
 def series_keys(header: Mapping[str, Any]) -> Mapping[str, Sequence[str]]:
-    """The keys of each kind of series in the header of a chart file of any format, in the order of their numbers."""
+    """The keys of the series in a chart file of any format, by kind of series.
+
+    `header` is the header of the file. The keys of each kind are ordered by the number of their series.
+    """
     return {**header["names"], **header.get("later", {})}
 
 
-def _copy_and_convert(connection: sqlite3.Connection, path: Path, copy: Path) -> None:
-    for leftover in (copy, draft_of(copy)):  # from an attempt that was killed
+def _copy_and_convert(connection: sqlite3.Connection, path: Path, backup: Path) -> None:
+    for leftover in (backup, draft_of(backup)):  # from an attempt that was killed
         leftover.unlink(missing_ok=True)
     _require_free_space(path)
-    back_up(path, copy)
+    back_up(path, backup)
     try:
         _sync_folder(path.parent)
         with transaction(connection):
             _convert(connection)
     except BaseException:
         if format_of(connection) != FORMAT:
-            copy.unlink()  # the disk may be full
+            backup.unlink()  # the store is unchanged, and the backup may have filled the disk
         raise
 
 
 def _require_free_space(path: Path) -> None:
-    """Raises StoreUnreadable if the conversion might fill the disk. Otherwise the node would fill it again and again,
-    because it retries every few seconds."""
+    """Raises StoreUnreadable if the conversion might fill the disk.
+
+    The node retries a failed conversion every few seconds, so without this check it would fill the disk repeatedly.
+    """
     needed = FREE_SPACE_FACTOR * path.stat().st_size
     if shutil.disk_usage(path.parent).free < needed:
         raise StoreUnreadable(Reason("store_needs_space", path=str(path), needed=math.ceil(needed / _MEGABYTE)))
@@ -127,7 +133,7 @@ def _sync_folder(folder: Path) -> None:
 
 
 def _convert(connection: sqlite3.Connection) -> None:
-    """Converts all tables; inside a transaction."""
+    """Converts all tables. Must be called inside a transaction."""
     _execute_all(connection, (*GROUP_TABLES, *COUNTER_TABLES))
     if format_of(connection) == 1:
         _execute_all(connection, (*IDEMPOTENCY_TABLES, *ENTRY_TABLES))
@@ -159,7 +165,10 @@ def _convert_documents(connection: sqlite3.Connection) -> None:
 
 
 def _convert_changes(connection: sqlite3.Connection) -> None:
-    """Moves differences to the column `diff`, and removes the padding. Parses nothing: a row may be damaged."""
+    """Moves differences to the column `diff`, and removes the padding.
+
+    Only string functions are used, because parsing the JSON of a damaged row would make the conversion fail.
+    """
     connection.execute("ALTER TABLE changes ADD COLUMN diff TEXT")
     connection.execute(
         """UPDATE changes SET before = NULL, after = NULL,

@@ -39,11 +39,11 @@ from trunkline.store.watch import Notifier, follow
 T = TypeVar("T")
 
 MAX_PRUNED_ROWS = 2000
-"""Rows that are deleted or measured in one operation, so that other operations need not wait for long."""
+"""The most rows that one pruning step deletes or measures, so that other operations need not wait for long."""
 
 
 class KnownWrites(list[Write]):
-    """A list that weak references can point to."""
+    """A list of consecutive writes. It is a subclass because weak references cannot point to a plain list."""
 
 
 class SqliteStore:
@@ -58,18 +58,18 @@ class SqliteStore:
         self._thread = StoreThread(path, connection, lock, on_rollback=self._documents.clear_cache)
         self._notifier = Notifier()
         self._replacements = 0
-        """How often `replace` has replaced all documents."""
+        """The number of times that `replace` has replaced all documents."""
         self._writes_in_use = WeakValueDictionary[Revision, KnownWrites]()
-        """The writes that follow each revision, as long as a watch uses them. All watches share these objects."""
+        """By revision, the writes that follow it. All watches share these lists, which are freed once none is used."""
         self._newest_write: KnownWrites | None = None
         """Keeps the last write in memory until the watches have fetched it."""
         self._requested_writes = 0
-        """The number of writes requested so far. No other process writes to the file, so the cached results below stay
-        valid until this number changes."""
+        """The number of writes requested so far. No other process writes to the file, so the two cached results below
+        stay valid until this number changes."""
         self._cached_revision: tuple[int, Revision] = (-1, 0)
-        """A value of `_requested_writes`, and the revision after these writes."""
+        """The value of `_requested_writes` when the revision was cached, and the cached revision."""
         self._cached_unused_key: tuple[int, IdempotencyKey | None] = (-1, None)
-        """A value of `_requested_writes`, and a key that none of these writes has used."""
+        """The value of `_requested_writes` when a key was found to be unused, and that key."""
 
     @classmethod
     def open(cls, path: Path | str, *, create: bool = True, read_only: bool = False) -> Self:
@@ -96,8 +96,8 @@ class SqliteStore:
     async def catch_up(self) -> Revision:
         """See Store.catch_up."""
         requested_writes = self._requested_writes
-        cached_after, revision = self._cached_revision
-        if cached_after != requested_writes:
+        requested_when_cached, revision = self._cached_revision
+        if requested_when_cached != requested_writes:
             revision = await self.revision()
             self._cached_revision = (requested_writes, revision)
         return revision
@@ -121,7 +121,7 @@ class SqliteStore:
         return await self._request_write(edits, WriteInfo(at, by, why), expected, idempotency_key, copied_keys=())
 
     async def copy_write(self, write: Write, used_keys: Sequence[UsedToken]) -> None:
-        """Repeats the next write of the source that this store copies, and adds the idempotency keys used so far."""
+        """For a replica: repeats the next write of the source store, and adds idempotency keys that were used there."""
         edits = [Edit(change.kind, change.key, change.after) for change in write.changes]
         info = WriteInfo(write.at, write.by, write.why)
         await self._request_write(edits, info, expected=write.revision - 1, key=None, copied_keys=used_keys)
@@ -164,7 +164,7 @@ class SqliteStore:
         key: IdempotencyKey | None,
         copied_keys: Sequence[UsedToken],
     ) -> Write | None:
-        """Applies the edits to the store, which is at `revision`. Returns the write; None if they have no effect."""
+        """Applies the edits to the store, which is at `revision`. Returns the write, or None if nothing changed."""
         write = None
         with self._thread.transaction():
             changes = self._documents.changes_by(edits)
@@ -173,18 +173,27 @@ class SqliteStore:
                 diffs = self._documents.apply(changes, revision)
                 write = self._history.append(revision, info, changes, diffs)
             if key:
-                self._used_keys.add([UsedToken(key.value, key.digest, revision, bool(changes), *info)])
+                has_changes = bool(changes)
+                self._used_keys.add([UsedToken(key.value, key.digest, revision, has_changes, *info)])
             self._used_keys.add(copied_keys)
         return write
 
     def show(self, writes: KnownWrites) -> None:
-        """Gives watches a write that the disk has no space for. They get it as long as the caller keeps the list."""
-        self._writes_in_use[writes[0].revision - 1] = writes
+        """Passes a write to the watches without storing it, for when the disk is full.
+
+        The watches can fetch the write only as long as the caller keeps a reference to the list.
+        """
+        previous_revision = writes[0].revision - 1
+        self._writes_in_use[previous_revision] = writes
         self._notifier.notify()
 
     async def changes_by(self, edits: Sequence[Edit]) -> tuple[StoredChange, ...]:
-        """What a write of these edits would change now. Raises Conflict if they do not fit the documents."""
-        return await self._run(lambda: tuple(stored_change(change, 0) for change in self._documents.changes_by(edits)))
+        """What a write of these edits would change now. Raises Conflict if an expected revision does not match."""
+
+        def read_changes() -> tuple[StoredChange, ...]:
+            return tuple(stored_change(change, revision=0) for change in self._documents.changes_by(edits))
+
+        return await self._run(read_changes)
 
     async def replace(self, contents: Contents, last: Write, used_keys: Sequence[UsedToken] = ()) -> None:
         """Replaces all documents. The new history has only `last`, the write that led to these contents."""
@@ -201,30 +210,30 @@ class SqliteStore:
         self._notifier.notify()
 
     async def add_used_keys(self, used_keys: Sequence[UsedToken]) -> None:
-        """Adds idempotency keys from the source that this store copies."""
+        """For a replica: adds idempotency keys that were used in the source store."""
         await self._thread.run_transaction(lambda: self._used_keys.add(used_keys))
 
     async def used_keys_between(self, first: Revision, last: Revision, limit: int) -> tuple[UsedToken, ...]:
-        """The idempotency keys that were used at these revisions, for a copy of this store."""
+        """Up to `limit` idempotency keys that were used from revision `first` to `last`, to be sent to a replica."""
         return await self._run(lambda: self._used_keys.between(first, last, limit))
 
     async def newest_used_keys(self, limit: int) -> tuple[UsedToken, ...]:
-        """The last idempotency keys that were used, for a new copy of this store."""
+        """The last `limit` idempotency keys that were used, to be sent to a new replica."""
         return await self._run(lambda: self._used_keys.newest(limit))
 
     async def prepend_history(self, writes: Sequence[Write]) -> None:
-        """Adds earlier writes, newest first, to a history that lacks them."""
+        """Extends the history backwards with older writes, which must be ordered newest first."""
         await self._thread.run_transaction(lambda: self._history.prepend(writes))
 
     def watch(self, after: Revision) -> AsyncIterator[Write]:
-        """See Store.watch. Raises StoreReplaced after `replace`: revisions may then repeat with other content."""
-        replacements = self._replacements
+        """See Store.watch. Raises StoreReplaced after `replace`, because revision numbers may then be reused."""
+        replacements_at_start = self._replacements
 
         async def fetch(revision: Revision) -> Sequence[Write]:
             writes = self._cached_writes_after(revision)
             if writes is None:
                 writes = await self._run(lambda: self._read_writes_after(revision))
-            if self._replacements != replacements:
+            if self._replacements != replacements_at_start:
                 raise StoreReplaced("the configuration was replaced with that of another node (read the store again)")
             return writes
 
@@ -242,7 +251,7 @@ class SqliteStore:
         return ()
 
     def _read_writes_after(self, revision: Revision) -> Sequence[Write]:
-        """The next few writes after that revision; in the store's thread."""
+        """The next few writes after that revision. Runs in the store's thread."""
         writes = self._writes_in_use.get(revision)
         self._release_newest_write()
         if writes is None:
@@ -286,7 +295,8 @@ class SqliteStore:
         use = self._used_keys.find(key)
         if use is None:
             return None
-        write = self._history.write_at(use.revision) if use.made else None  # a copy may lack a part of the history
+        # The write may be missing although it made a revision: a replica may lack a part of the history.
+        write = self._history.write_at(use.revision) if use.made else None
         return write or Write(use.revision, use.at, use.by, use.why, changes=())
 
     async def prune_history(self, before: float) -> None:
@@ -342,10 +352,10 @@ class SqliteStore:
 
     async def _prune_log(self, log: str, expiry: Expiry) -> None:
         for prune in (sqlite_log.prune, sqlite_groups.prune):
-            after: int | None = 0
-            while after is not None:
-                prune_some = partial(prune, self._connection, log, expiry, after, MAX_PRUNED_ROWS)
-                after = await self._thread.run_transaction(prune_some)
+            continue_after: int | None = 0
+            while continue_after is not None:
+                prune_some = partial(prune, self._connection, log, expiry, continue_after, MAX_PRUNED_ROWS)
+                continue_after = await self._thread.run_transaction(prune_some)
 
     async def check(self) -> None:
         """See Store.check."""

@@ -16,10 +16,10 @@ from trunkline.store.sqlite_history import last_revision
 
 
 def back_up(store: Path, target: Path, *, replace: bool = False) -> Revision:
-    """Writes everything up to the last write to `target`, which only its owner can read. Returns the revision.
+    """Copies the store, including its last write, to the file `target`. Returns the revision of the copy.
 
-    `target` is complete or does not exist. Raises StoreUnreadable, or Conflict if `target` exists and `replace` is
-    False.
+    Only its owner can read the new file. A failure never leaves an incomplete `target`. Raises StoreUnreadable, or
+    Conflict if `target` exists and `replace` is False.
     """
     if not store.exists():
         raise StoreUnreadable(Reason("store_missing", path=str(store)))
@@ -49,7 +49,7 @@ def _copy(store: Path, draft: Path) -> Revision:
     with translate_errors(store), closing(sqlite3.connect(draft, isolation_level=None)) as copy:
         with closing(connect_read_only(store)) as original:
             original.backup(copy)
-        copy.execute("PRAGMA journal_mode = DELETE")  # everything is in one file
+        copy.execute("PRAGMA journal_mode = DELETE")  # the copy must be a single file, without a WAL file
         if damage := check_pages(copy):
             raise StoreUnreadable(Reason("store_damaged", path=str(store), error=damage))
         return last_revision(copy)

@@ -1,4 +1,7 @@
-"""Looks for damage in the file of an open store. The store would not notice it in pages that it has cached."""
+"""Looks for damage in the file of an open store.
+
+The store's own connection caches pages, so it would not notice that they were damaged on the disk.
+"""
 
 from __future__ import annotations
 
@@ -14,16 +17,16 @@ from trunkline.runtime.threads import in_daemon_thread, yield_to_other_threads
 from trunkline.store.sqlite_errors import primary_code
 
 MIN_INTERVAL = 10.0
-"""Seconds from one search to the next."""
+"""The minimum number of seconds between two searches for damage."""
 
-MAX_SHARE = 0.01
+MAX_SHARE_OF_TIME = 0.01
 """The largest share of the time that is spent on searches. Each search reads the whole file."""
 
 _DAMAGE_CODES = (sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB)
 
 
 class DamageSearch:
-    """Searches repeatedly, in a thread of its own. Must be used from the event loop's thread."""
+    """Searches the file for damage periodically, in a separate thread. Call its methods from the event loop."""
 
     def __init__(self, path: Path) -> None:
         self._path = path
@@ -35,7 +38,7 @@ class DamageSearch:
         if self._search and self._search.done():
             damage, duration = self._search.result()
             self._search = None
-            self._next_search_at = monotonic() + max(MIN_INTERVAL, duration / MAX_SHARE)
+            self._next_search_at = monotonic() + max(MIN_INTERVAL, duration / MAX_SHARE_OF_TIME)
             if damage:
                 raise StoreUnreadable(Reason("store_damaged", path=str(self._path), error=damage))
         if self._search is None and monotonic() >= self._next_search_at:
@@ -52,7 +55,7 @@ def find_damage(path: Path) -> str:
 
 
 def check_pages(connection: sqlite3.Connection) -> str:
-    """The first damage in a database, on one line; empty if the database is intact."""
+    """SQLite's description of the first damage that it finds, on one line; empty if the database is intact."""
     (result,) = connection.execute("PRAGMA quick_check(1)").fetchone()
     return "" if result == "ok" else " ".join(result.split())
 

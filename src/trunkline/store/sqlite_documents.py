@@ -1,4 +1,4 @@
-"""The present documents in a SQLite store. Everything runs in the store's thread."""
+"""The current documents in a SQLite store. All functions run in the store's thread."""
 
 from __future__ import annotations
 
@@ -18,11 +18,11 @@ Key = tuple[str, str]
 """The kind and the key of a document."""
 
 MAX_CACHED_DOCUMENTS = 4
-"""Large documents whose parts stay in memory for the next write."""
+"""The number of large documents whose parts stay in memory for the next write."""
 
-_OR_UPDATE = """ON CONFLICT (kind, key)
+_UPDATE_ON_CONFLICT = """ON CONFLICT (kind, key)
 DO UPDATE SET body = excluded.body, revision = excluded.revision, parts = excluded.parts"""
-"""Unlike REPLACE, this clause writes only the pages that differ."""
+"""Makes an INSERT update an existing row. Unlike INSERT OR REPLACE, it writes only the pages that differ."""
 
 
 class Documents:
@@ -43,7 +43,7 @@ class Documents:
         return self._select(where, kinds)
 
     def unchanged_since(self, revision: Revision) -> tuple[StoredDocument, ...]:
-        """The documents whose last change is not after that revision."""
+        """The documents that were last changed at that revision or earlier."""
         return self._select("WHERE revision <= ?", [revision])
 
     def text_of(self, kind: str, key: str) -> str | None:
@@ -52,12 +52,15 @@ class Documents:
         return stored.text if stored else None
 
     def changes_by(self, edits: Sequence[Edit]) -> Sequence[TextChange]:
-        """What these edits change. Raises Conflict if they do not fit the documents."""
+        """What these edits would change. Raises Conflict if a document is not at the revision that its edit expects."""
         stored = self._stored_texts([(edit.kind, edit.key) for edit in edits])
         return text_changes(edits, lambda kind, key: stored.get((kind, key)))
 
     def apply(self, changes: Sequence[TextChange], revision: Revision) -> Mapping[Key, TextDiff]:
-        """Writes the changes; inside a transaction. Returns the differences of large documents that changed little."""
+        """Writes the changes. Must be called inside a transaction.
+
+        Returns a TextDiff for each large document of which only a small part has changed.
+        """
         diffs: dict[Key, TextDiff] = {}
         rows = []
         for change in changes:
@@ -70,15 +73,15 @@ class Documents:
                 if diff:
                     diffs[change.document] = diff
             elif is_large(change.before):  # the document is small or deleted now, so its parts are removed
-                write_parts(self._connection, (), old=self._take_parts(change.document))
+                write_parts(self._connection, texts=(), old=self._take_parts(change.document))
             if change.after is not None:
                 rows.append((change.kind, change.key, body, revision, id_list))
-        insert(self._connection, "documents", rows, _OR_UPDATE)
+        insert(self._connection, "documents", rows, _UPDATE_ON_CONFLICT)
         delete_documents(self._connection, (change.document for change in changes if change.after is None))
         return diffs
 
     def replace_all(self, documents: Iterable[StoredDocument]) -> None:
-        """Replaces all documents; inside a transaction."""
+        """Replaces all documents. Must be called inside a transaction."""
         self.clear_cache()
         self._connection.execute("DELETE FROM documents")
         self._connection.execute("DELETE FROM document_parts")
@@ -103,7 +106,7 @@ class Documents:
         return tuple(documents)
 
     def _stored_texts(self, keys: Sequence[Key]) -> Mapping[Key, StoredText]:
-        """The texts of the documents that exist. Large documents are added to the cache."""
+        """The stored texts of these documents, omitting those that do not exist. Also caches large documents."""
         texts: dict[Key, StoredText] = {}
         for kind, key, text, revision, id_list in find_documents(self._connection, keys):
             if id_list is not None:
@@ -114,7 +117,7 @@ class Documents:
         return texts
 
     def _write_large(self, key: Key, text: str) -> tuple[StoredParts, TextDiff | None]:
-        """Writes the parts that have changed. Returns all parts, and the difference if it is short."""
+        """Writes the changed parts of a large document. Returns all its parts, and the difference unless it is long."""
         old = self._take_parts(key)
         ranges = list(changed_ranges(old.texts, text))
         parts = write_parts(self._connection, parts_after(old.texts, ranges), old)
@@ -122,8 +125,10 @@ class Documents:
         return parts, diff_of_ranges(old.texts, ranges, text)
 
     def _take_parts(self, key: Key) -> StoredParts:
-        """Returns the present parts of a document, and removes them from the cache. A small or missing document has
-        no parts."""
+        """Returns the current parts of a document, and removes them from the cache.
+
+        A small or missing document has no parts.
+        """
         row = self._connection.execute("SELECT parts FROM documents WHERE kind = ? AND key = ?", key).fetchone()
         (id_list,) = row or (None,)
         parts = NO_PARTS if id_list is None else self._read_parts(key, id_list)

@@ -22,7 +22,7 @@ _REMEDIES = {
     sqlite3.SQLITE_IOERR: "disk_fails",
     sqlite3.SQLITE_BUSY: "end_other_program",
 }
-"""The reason code of the remedy for each primary result code."""
+"""For each primary result code of SQLite, the code of the Reason that describes the remedy."""
 
 
 @contextmanager
@@ -40,7 +40,7 @@ def transaction(connection: sqlite3.Connection) -> Iterator[None]:
 
 @contextmanager
 def translate_errors(path: Path) -> Iterator[None]:
-    """Raises errors of SQLite and of the file system as StoreUnreadable."""
+    """Converts the errors of SQLite and of the file system that occur in the block to StoreUnreadable."""
     try:
         yield
     except sqlite3.Error as error:
@@ -57,7 +57,7 @@ def primary_code(error: sqlite3.Error) -> int:
 
 
 def _extended_code(error: sqlite3.Error) -> int:
-    """SQLite's extended result code; 0 for an error of Python's module."""
+    """SQLite's extended result code; 0 if the error comes from Python's sqlite3 module and not from SQLite."""
     return getattr(error, "sqlite_errorcode", 0)
 
 

@@ -21,14 +21,15 @@ APPLICATION_ID = 0x74726B6C
 """`PRAGMA application_id` of store files ("trkl"), which identifies them among other databases."""
 
 LOCK_TIMEOUT = 1.0
-"""Seconds that a statement waits while another program writes. All other operations of the store wait behind it."""
+"""Seconds that a statement waits while another program writes. All other operations of the store wait that long too."""
 
 
 def open_file(path: Path, *, create: bool = True, read_only: bool = False) -> tuple[sqlite3.Connection, TextIOWrapper]:
-    """Returns a connection to the store at `path`, and the lock that excludes other processes until it is closed.
+    """Returns a connection to the store at `path`, and an open lock file. Closing that file releases the lock.
 
-    A missing file is created. Pass `create=False` if a store must already exist, because a new one would hide its loss.
-    A file of an older format is converted. With `read_only` the file keeps its format, and writes fail.
+    A missing file is created. Pass `create=False` if the store must already exist: a new, empty store would hide that
+    the old store was lost. A file of an older format is converted. With `read_only` the file keeps its format, and
+    writes fail.
 
     The lock file is `path` with ".lock" added; it stays when the store is closed. Raises StoreUnreadable with the
     file's name, the cause and a remedy.
@@ -39,7 +40,7 @@ def open_file(path: Path, *, create: bool = True, read_only: bool = False) -> tu
         try:
             if not path.exists():
                 if not create:
-                    raise _removed(path)
+                    raise _removed_error(path)
                 _create(path)
             return _open_existing(path, read_only), lock
         except BaseException:
@@ -58,13 +59,13 @@ class FileIdentity:
     def check(self) -> None:
         """Raises StoreUnreadable if the file is missing or was replaced."""
         if _file_id(self._path) != self._file_id:
-            raise _removed(self._path)
+            raise _removed_error(self._path)
 
     def check_after_write(self) -> None:
-        """Raises StoreUnreadable if the file, or the WAL file with the write, is gone."""
+        """Raises StoreUnreadable if the store file is gone, or the WAL file, which holds the write just made."""
         self.check()
         if _file_id(self._wal) is None:
-            raise _removed(self._path)
+            raise _removed_error(self._path)
 
 
 def _check_path(path: Path) -> None:
@@ -84,14 +85,17 @@ def _lock(path: Path) -> TextIOWrapper:
         owner = lock.read().strip() or "unknown"
         lock.close()
         raise StoreInUse(Reason("store_in_use", path=str(path), owner=owner)) from error
-    with suppress(OSError):  # fails if the disk is full
+    with suppress(OSError):  # if the disk is full, the lock works without the process id
         lock.truncate(0)
         os.write(lock.fileno(), str(os.getpid()).encode())
     return lock
 
 
 def _create(path: Path) -> None:
-    """Creates the file under another name and then renames it, so that an empty file is always a damaged store."""
+    """Creates the file under another name and then renames it.
+
+    So a crash never leaves an empty file at `path`, and an empty file can always be reported as a damaged store.
+    """
     draft = draft_of(path)
     for leftover in (draft, _with_suffix(path, "-wal"), _with_suffix(path, "-shm")):
         leftover.unlink(missing_ok=True)  # SQLite would apply the WAL file of a removed store to the new one
@@ -106,7 +110,7 @@ def _create(path: Path) -> None:
 def _open_existing(path: Path, read_only: bool) -> sqlite3.Connection:
     if path.stat().st_size == 0:
         raise StoreUnreadable(Reason("store_cut_short", path=str(path)))
-    path.open("r+b").close()  # SQLite would open a read-only file, and fail at the first write
+    path.open("r+b").close()  # fails now if the file is read-only; SQLite would fail only at the first write
     uri = f"{path.absolute().as_uri()}?mode=rw"
     connection = sqlite3.connect(uri, uri=True, isolation_level=None, check_same_thread=False, timeout=LOCK_TIMEOUT)
     try:
@@ -154,5 +158,5 @@ def _file_id(path: Path) -> tuple[int, int] | None:
     return status.st_dev, status.st_ino
 
 
-def _removed(path: Path) -> StoreUnreadable:
+def _removed_error(path: Path) -> StoreUnreadable:
     return StoreUnreadable(Reason("store_removed", path=str(path), folder=str(path.parent)))

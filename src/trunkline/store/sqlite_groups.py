@@ -1,8 +1,9 @@
-"""Stores log entries of the same time as a group, so that a change of many names costs little.
+"""Stores log entries that have the same time as one group, so that a change of many names takes little space.
 
-A row of `entry_groups` has the time, and the number of its first entry; the other entries have the following numbers.
-The entries are in a row of `group_contents`, which equal groups share. Its column `members` has the entries as
-compressed JSON. The columns `kinds` and `words` are for searches, and list each kind and each text once.
+A row of `entry_groups` has the time of a group and the number of its first entry; the other entries are numbered
+consecutively. The entries themselves are in a row of `group_contents`, which groups with equal entries share. The
+column `members` of that row has the entries as compressed JSON. The columns `kinds` and `words` are for searches: they
+list each kind and each string of the entries once.
 """
 
 from __future__ import annotations
@@ -25,13 +26,14 @@ GROUPED_LOGS = frozenset({SWITCH, ALERT, MOMENT})
 """Logs in which one change makes many similar entries, or a large entry that is often repeated."""
 
 MAX_MEMBERS = 1000
-"""Entries in a group. To read one entry, the whole group must be read."""
+"""The most entries in a group. It is limited because reading one entry means reading its whole group."""
 
 MAX_SORTED_GROUPS = 5000
-"""Up to this many matching groups are looked up and sorted. With more, the newest groups are scanned for matches."""
+"""A search looks up the matching groups in an index and sorts them, if there are at most this many. If there are more,
+it is faster to scan all groups from the newest backwards."""
 
 MAX_CACHED_CONTENTS = 1000
-"""Rows of `group_contents` for which a search keeps the matching entries in memory."""
+"""The number of rows of `group_contents` for which a search keeps the matching entries in memory."""
 
 _HAS_MATCHING_CONTENTS = """contents IN (
     SELECT id FROM group_contents WHERE log = ? AND instr(kinds, ?) AND instr(words, ?) AND instr(words, ?)
@@ -48,7 +50,7 @@ class _Member(NamedTuple):
 
 
 def record(connection: sqlite3.Connection, first_number: int, entries: Sequence[LogEntry]) -> None:
-    """Writes entries that have the same log and time; inside a transaction."""
+    """Writes entries that have the same log and time. Must be called inside a transaction."""
     log = entries[0].log
     at = entries[0].at
     for offset in range(0, len(entries), MAX_MEMBERS):
@@ -73,8 +75,10 @@ def read_log(connection: sqlite3.Connection, query: LogQuery) -> Iterator[LogEnt
 
 
 def latest_entries(connection: sqlite3.Connection, log: str, until: float) -> Iterator[LogEntry]:
-    """The entries of all groups up to that time; of groups with equal contents, only the newest group counts. The
-    result includes the last entry of each subject."""
+    """The entries up to that time that may be the last of their subject.
+
+    If several groups have equal contents, only the entries of the newest are returned.
+    """
     query = "SELECT max(number), at, contents FROM entry_groups WHERE log = ? AND at <= ? GROUP BY contents"
     for first_number, at, contents_id in connection.execute(query, (log, until)).fetchall():
         for number, member in enumerate(_read_members(connection, contents_id), first_number):
@@ -84,7 +88,7 @@ def latest_entries(connection: sqlite3.Connection, log: str, until: float) -> It
 def prune(connection: sqlite3.Connection, log: str, expiry: Expiry, after: int, limit: int) -> int | None:
     """Deletes up to `limit` expired groups with numbers above `after`, and contents that no other group uses.
 
-    Runs inside a transaction. Returns the number after which to continue; None at the end.
+    Must be called inside a transaction. Returns the value of `after` for the next call, or None if nothing is left.
     """
     query = f"""SELECT number, contents FROM entry_groups WHERE log = ? AND {expiry.condition} AND number > ?
     ORDER BY number LIMIT ?"""
@@ -98,7 +102,7 @@ def prune(connection: sqlite3.Connection, log: str, expiry: Expiry, after: int, 
 
 
 def _store_contents(connection: sqlite3.Connection, log: str, entries: Sequence[LogEntry]) -> int:
-    """Returns the id of the row with these entries, which is added if it is missing."""
+    """Returns the id of the row of `group_contents` that has these entries. Adds the row if it is missing."""
     members = [_Member(entry.kind, entry.key, encode(entry.body)) for entry in entries]
     members_json = json.dumps(members, ensure_ascii=False).encode()
     digest = blake2b(members_json, digest_size=16).hexdigest()
@@ -107,7 +111,8 @@ def _store_contents(connection: sqlite3.Connection, log: str, entries: Sequence[
         (contents_id,) = row
         return int(contents_id)
     kinds = sorted({entry.kind for entry in entries})
-    words = dict.fromkeys(text for entry in entries for text in search_text(entry).split(SEPARATOR))
+    all_texts = (text for entry in entries for text in search_text(entry).split(SEPARATOR))
+    words = dict.fromkeys(all_texts)  # each text once, in the original order
     values = (log, digest, SEPARATOR.join(kinds), SEPARATOR.join(words), zlib.compress(members_json))
     statement = "INSERT INTO group_contents (log, digest, kinds, words, members) VALUES (?, ?, ?, ?, ?)"
     contents_id = connection.execute(statement, values).lastrowid
@@ -129,7 +134,7 @@ def _matches(member: _Member, query: LogQuery) -> bool:
         return False
     if not query.contains:
         return True
-    entry = LogEntry(query.log, 0, member.kind, member.key, decode(member.text, "an entry"))
+    entry = LogEntry(query.log, at=0, kind=member.kind, key=member.key, body=decode(member.text, "an entry"))
     return fold(query.contains) in search_text(entry)
 
 

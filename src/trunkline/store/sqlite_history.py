@@ -20,7 +20,7 @@ from trunkline.store.sqlite_tables import Conditions, all_of, insert, without_un
 from trunkline.store.text_diff import EarlierObject, TextDiff, decode_diff, diff_between, encode_diff
 
 MAX_WRITES_PER_READ = 100
-"""Writes that a watch reads at once."""
+"""The most writes that a watch reads at once."""
 
 _CHANGED_SINCE = """
 SELECT kind, key, before, diff IS NOT NULL, coalesce(
@@ -31,18 +31,22 @@ FROM (
 ) AS undone
 WHERE before IS NOT NULL OR diff IS NOT NULL
 """
-"""The documents that existed at `:revision` and have changed since.
+"""The query for the documents that existed at `:revision` and have changed since.
 
-The columns are: kind, key, the text before the first later change, whether that change is stored as a diff, and the
-revision of the last change up to `:revision` (`:floor` if it was pruned). In the subquery, SQLite takes `before` and
-`diff` from the row with `min(revision)`.
+Its columns are:
+1. and 2. the kind and the key
+3. the text before the first change after `:revision`
+4. whether that change is stored as a diff, in which case the text is NULL
+5. the revision of the last change up to `:revision`, or `:floor` if that change was pruned
+
+In the subquery, SQLite takes `before` and `diff` from the row that has `min(revision)`.
 """
 
 _PRUNING_RANGE = """
 SELECT coalesce(min(revision), 0), coalesce((SELECT min(revision) - 1 FROM writes WHERE at >= ?), max(revision), 0)
 FROM writes
 """
-"""Two revisions: the first write in the history, and the last write before a time."""
+"""The query for two revisions: the first write in the history, and the last write before a given time."""
 
 
 class WriteInfo(NamedTuple):
@@ -54,7 +58,7 @@ class WriteInfo(NamedTuple):
 
 
 class _ChangeRow(NamedTuple):
-    """A row of the table `changes`, with the row of its write."""
+    """A row of the table `changes`, joined with the row of its write in the table `writes`."""
 
     revision: Revision
     at: float
@@ -91,14 +95,14 @@ class History:
         require_known_revision(revision, first, last_revision(self._connection))
         documents = list(self._documents.unchanged_since(revision))
         rows = self._connection.execute(_CHANGED_SINCE, {"revision": revision, "floor": first - 1})
-        for kind, key, text, is_diff, changed_at in rows:
+        for kind, key, text, is_diff, last_change_revision in rows:
             if is_diff:
-                later_changes = self._changes_of_large(kind, key, revision + 1)
+                later_changes = self._changes_of_large_document(kind, key, revision + 1)
                 body = later_changes[min(later_changes)].before
                 assert body is not None
             else:
                 body = JsonObject(text, (kind, key))
-            documents.append(StoredDocument(kind, key, body, changed_at))
+            documents.append(StoredDocument(kind, key, body, last_change_revision))
         documents.sort(key=attrgetter("kind", "key"))
         return Contents(revision, tuple(documents))
 
@@ -109,37 +113,40 @@ class History:
         change_filter = without_unset(change_filter)
         conditions = change_filter | without_unset(write_filter)
         tables = "changes JOIN writes USING (revision)" if change_filter else "writes"
-        revisions = f"SELECT DISTINCT revision FROM {tables} WHERE {all_of(conditions)} ORDER BY revision DESC LIMIT ?"
+        matching = f"{tables} WHERE {all_of(conditions)}"
+        revisions_query = f"SELECT DISTINCT revision FROM {matching} ORDER BY revision DESC LIMIT ?"
         values = [*conditions.values(), max(limit, 0)]
         if change_filter or max_changes is None:
-            writes = self._read_writes(revisions, values, change_filter, max_changes)
-        else:  # the changes that are left out need not be read to be counted
-            writes = self._read_writes(revisions, values, {"place < ?": max_changes})
+            writes = self._read_writes(revisions_query, values, change_filter, max_changes)
+        else:  # read only the first changes of each write; the others can be counted without reading them
+            writes = self._read_writes(revisions_query, values, change_filter={"place < ?": max_changes})
             writes = [replace(write, left_out=self._count_changes(write) - len(write.changes)) for write in writes]
         return tuple(reversed(writes))
 
     def writes_after(self, revision: Revision) -> Sequence[Write]:
         """The next few writes after that revision, oldest first."""
-        revisions = "SELECT revision FROM writes WHERE revision > ? ORDER BY revision LIMIT ?"
-        return self._read_writes(revisions, [revision, MAX_WRITES_PER_READ], {})
+        revisions_query = "SELECT revision FROM writes WHERE revision > ? ORDER BY revision LIMIT ?"
+        return self._read_writes(revisions_query, [revision, MAX_WRITES_PER_READ], change_filter={})
 
     def write_at(self, revision: Revision) -> Write | None:
         """The write that made this revision; None if the history lacks it."""
-        writes = self._read_writes("?", [revision], {})
+        writes = self._read_writes(revisions_query="?", values=[revision], change_filter={})
         return writes[0] if writes else None
 
     def append(
         self, revision: Revision, info: WriteInfo, changes: Sequence[TextChange], diffs: Mapping[Key, TextDiff]
     ) -> Write:
-        """Adds a write and returns it. A change that has one of the `diffs` is stored without its texts."""
+        """Adds a write and returns it. If `diffs` has a document, its diff is stored instead of its two texts."""
         insert(self._connection, "writes", [(revision, *info)])
-        rows = (_row(revision, index, change, diffs.get(change.document)) for index, change in enumerate(changes))
+        rows = (
+            _change_row(revision, index, change, diffs.get(change.document)) for index, change in enumerate(changes)
+        )
         insert(self._connection, "changes", rows)
         stored = [_stored_change(change, diffs.get(change.document), revision) for change in changes]
         return Write(revision, *info, tuple(stored))
 
     def prepend(self, writes: Sequence[Write]) -> None:
-        """Adds writes, newest first, if they come directly before the first write in the history."""
+        """Adds older writes, ordered newest first. Does nothing unless they directly precede the history."""
         if writes and writes[0].revision == self.first_revision() - 1:
             self._insert_copies(writes)
 
@@ -155,14 +162,15 @@ class History:
         Returns whether more writes are to be deleted.
         """
         first, first_to_keep = self._connection.execute(_PRUNING_RANGE, (before,)).fetchone()
-        end = first_to_keep
+        delete_below = first_to_keep
         query = "SELECT revision FROM changes ORDER BY revision LIMIT 1 OFFSET ?"
         if row := self._connection.execute(query, (max_changes,)).fetchone():
             (end_of_batch,) = row
-            end = min(first_to_keep, max(end_of_batch, first + 1))
-        self._connection.execute("DELETE FROM changes WHERE revision < ?", (end,))
-        self._connection.execute("DELETE FROM writes WHERE revision < ?", (end,))
-        return bool(end < first_to_keep)
+            end_of_step = max(end_of_batch, first + 1)  # at least one write, however many changes it has
+            delete_below = min(first_to_keep, end_of_step)
+        self._connection.execute("DELETE FROM changes WHERE revision < ?", (delete_below,))
+        self._connection.execute("DELETE FROM writes WHERE revision < ?", (delete_below,))
+        return bool(delete_below < first_to_keep)
 
     def _insert_copies(self, writes: Sequence[Write]) -> None:
         """Adds writes that were made in another store."""
@@ -178,35 +186,36 @@ class History:
         return int(last_index) + 1
 
     def _read_writes(
-        self, revisions: str, values: Iterable[object], change_filter: Conditions, max_changes: int | None = None
+        self, revisions_query: str, values: Iterable[object], change_filter: Conditions, max_changes: int | None = None
     ) -> list[Write]:
-        """The writes that the SQL query `revisions` selects with these `values`, oldest first.
+        """The writes whose revisions the SQL query `revisions_query` selects with these `values`, oldest first.
 
-        Each has its changes that match the filter. Changes beyond `max_changes` are only counted.
+        Each write has only the changes that match `change_filter`. Changes beyond `max_changes` are only counted.
         """
         query = f"""
         SELECT revision, at, by, why, kind, key, before, after, diff IS NOT NULL
         FROM writes JOIN changes USING (revision)
-        WHERE revision IN ({revisions}) AND {all_of(change_filter)} ORDER BY revision, place"""
+        WHERE revision IN ({revisions_query}) AND {all_of(change_filter)} ORDER BY revision, place"""
         rows = map(_ChangeRow._make, self._connection.execute(query, [*values, *change_filter.values()]))
-        large: dict[Key, Mapping[Revision, StoredChange]] = {}
+        large_document_changes: dict[Key, Mapping[Revision, StoredChange]] = {}
 
         def change_in(row: _ChangeRow) -> StoredChange:
             if not row.is_diff:
                 return stored_change(TextChange(row.kind, row.key, row.before, row.after), row.revision)
-            if (row.kind, row.key) not in large:
-                large[row.kind, row.key] = self._changes_of_large(row.kind, row.key, row.revision)
-            return large[row.kind, row.key][row.revision]
+            document = (row.kind, row.key)
+            if document not in large_document_changes:
+                large_document_changes[document] = self._changes_of_large_document(row.kind, row.key, row.revision)
+            return large_document_changes[document][row.revision]
 
         writes = []
         for (revision, at, by, reason), rows_of_write in groupby(rows, attrgetter("revision", "at", "by", "reason")):
             changes = tuple(map(change_in, islice(rows_of_write, max_changes)))
-            left_out = sum(1 for _ in rows_of_write)  # noqa: B031  # the rows that islice has left
+            left_out = sum(1 for _ in rows_of_write)  # noqa: B031  # the rows that islice did not consume
             writes.append(Write(revision, at, by, reason, changes, left_out))
         return writes
 
-    def _changes_of_large(self, kind: str, key: str, first: Revision) -> Mapping[Revision, StoredChange]:
-        """The changes of a large document from that revision on, computed backwards from its present text."""
+    def _changes_of_large_document(self, kind: str, key: str, first: Revision) -> Mapping[Revision, StoredChange]:
+        """The changes of a large document from revision `first` on, computed backwards from its current text."""
         source = (kind, key, "in the history")
         whole_text = self._documents.text_of(kind, key)
         diffs: list[TextDiff] = []  # newest first; undoing them on `whole_text` gives the earlier versions
@@ -221,13 +230,13 @@ class History:
                 before = None if whole_text is None else JsonObject(whole_text, source)
             else:
                 diffs.append(decode_diff(diff, source))
-                before = EarlierObject(whole_text or "", diffs, len(diffs), source)
+                before = EarlierObject(later_text=whole_text or "", diffs=diffs, count=len(diffs), source=source)
             changes[revision] = StoredChange(kind, key, before, after)
             after = before
         return changes
 
 
-def _row(revision: Revision, index: int, change: TextChange, diff: TextDiff | None) -> Sequence[object]:
+def _change_row(revision: Revision, index: int, change: TextChange, diff: TextDiff | None) -> Sequence[object]:
     """The row for the table `changes`."""
     if diff is None:
         return revision, index, change.kind, change.key, change.before, change.after, None
@@ -237,12 +246,13 @@ def _row(revision: Revision, index: int, change: TextChange, diff: TextDiff | No
 def _copied_row(revision: Revision, index: int, change: StoredChange) -> Sequence[object]:
     before = None if change.before is None else encode(change.before)
     after = None if change.after is None else encode(change.after)
-    return _row(revision, index, TextChange(change.kind, change.key, before, after), diff_between(before, after))
+    return _change_row(revision, index, TextChange(change.kind, change.key, before, after), diff_between(before, after))
 
 
 def _stored_change(change: TextChange, diff: TextDiff | None, revision: Revision) -> StoredChange:
-    """The change as readers get it. With a `diff`, the text before the change need not stay in memory."""
+    """Converts a change to a StoredChange. With a `diff`, its old text is computed on demand, which saves memory."""
     stored = stored_change(change, revision)
     if diff is None or change.after is None:
         return stored
-    return replace(stored, before=EarlierObject(change.after, [diff], 1, change.document))
+    before = EarlierObject(later_text=change.after, diffs=[diff], count=1, source=change.document)
+    return replace(stored, before=before)

@@ -16,7 +16,7 @@ class UsedKeys:
         self._connection = connection
 
     def find(self, key: IdempotencyKey) -> UsedToken | None:
-        """The use of that key, if any. Raises Conflict if it was used for another request."""
+        """The earlier use of the key; None if it is unused. Raises Conflict if it was used for another request."""
         uses = self._select("WHERE value = ?", [key.value])
         if not uses:
             return None
@@ -25,8 +25,10 @@ class UsedKeys:
         return use
 
     def between(self, first: Revision, last: Revision, limit: int) -> tuple[UsedToken, ...]:
-        """The keys used from revision `first` to `last`. If there are more than `limit`, the oldest keys of writes
-        without effect are left out first."""
+        """Up to `limit` keys that were used from revision `first` to `last`.
+
+        If there are more, the keys of writes that changed something are preferred, and then the newer keys.
+        """
         return self._select("WHERE revision BETWEEN ? AND ? ORDER BY made DESC, at DESC LIMIT ?", [first, last, limit])
 
     def newest(self, limit: int) -> tuple[UsedToken, ...]:
@@ -34,7 +36,7 @@ class UsedKeys:
         return self._select("ORDER BY at DESC LIMIT ?", [limit])
 
     def add(self, uses: Iterable[UsedToken]) -> None:
-        """Adds keys, or replaces their earlier uses."""
+        """Adds used keys. If a key is already stored, its row is replaced."""
         statement = "INSERT OR REPLACE INTO client_tokens VALUES (?, ?, ?, ?, ?, ?, ?)"
         self._connection.executemany(statement, map(astuple, uses))
 

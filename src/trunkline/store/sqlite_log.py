@@ -1,7 +1,7 @@
 """The logs in a SQLite store: add, search and delete entries. Everything runs in the store's thread.
 
-Entries of GROUPED_LOGS are written in groups, all others with a row each. A grouped log can have such rows too, if the
-store was converted from an older format.
+Entries of GROUPED_LOGS are written in groups (see sqlite_groups.py). Each entry of another log is a row of the table
+`entries`. A grouped log can have rows in `entries` too, if the store was converted from an older format.
 """
 
 from __future__ import annotations
@@ -31,18 +31,21 @@ UNION ALL
 SELECT number, contents, 3 * length(log) + 70 FROM entry_groups WHERE number < :before
 ORDER BY number DESC LIMIT :limit
 """
-"""Entries and groups, newest first: the number, the id of a group's contents, and the approximate bytes of the row with
-its indexes. A column counts once more for each index that has it, and 70 bytes stand for numbers and overhead."""
+"""The query for the sizes of entries and groups, newest first.
+
+Its columns are the entry number, the id of the contents (NULL for a single entry), and the approximate bytes of the row
+with its indexes. The length of a column is counted once for the table and once for each index that has the column.
+70 bytes are added for the numeric columns and SQLite's overhead."""
 
 _CONTENTS_SIZE = """
 SELECT coalesce(sum(length(members) + length(CAST(words AS BLOB)) + length(kinds) + 2 * length(log || digest) + 70), 0)
 FROM group_contents WHERE id = ?
 """
-"""The approximate bytes of a group's contents."""
+"""The query for the approximate bytes of a group's contents, counted as in _ROW_SIZES."""
 
 
 def record(connection: sqlite3.Connection, entries: Sequence[LogEntry]) -> tuple[int, ...]:
-    """See Store.record; inside a transaction. Raises ValueError or TypeError if a body is not JSON."""
+    """See Store.record. Must be called inside a transaction. Raises ValueError or TypeError if a body is not JSON."""
     (last_number,) = connection.execute("SELECT last_number FROM entry_counter").fetchone()
     first_number = last_number + 1
     next_number = first_number
@@ -81,9 +84,10 @@ def last_per_subject(connection: sqlite3.Connection, log: str, until: float | No
 
 
 def prune(connection: sqlite3.Connection, log: str, expiry: Expiry, after: int, limit: int) -> int | None:
-    """Deletes up to `limit` expired entries outside of groups, with numbers above `after`; inside a transaction.
+    """Deletes up to `limit` expired entries with numbers above `after`, except entries in groups.
 
-    In the log STATUS, each subject keeps its last entry. Returns the number after which to continue; None at the end.
+    In the log STATUS, each subject keeps its last expired entry. Must be called inside a transaction. Returns the value
+    of `after` for the next call, or None if nothing is left.
     """
     query = f"""SELECT number, key, kind FROM entries WHERE log = ? AND {expiry.condition} AND number > ?
     ORDER BY number LIMIT ?"""
@@ -108,7 +112,7 @@ def used_bytes(connection: sqlite3.Connection) -> int:
 
 
 class LogSize:
-    """Adds up the size of all logs in steps, from the newest entry back, until it exceeds `max_bytes`."""
+    """Adds up the sizes of the entries of all logs, in steps and newest first, until the sum exceeds `max_bytes`."""
 
     def __init__(self, max_bytes: int) -> None:
         self.oldest_within_limit = MAX_NUMBER
@@ -156,13 +160,14 @@ def _matching_rows(connection: sqlite3.Connection, query: LogQuery, limit: int) 
             "instr(words, ?)": None if query.contains is None else fold(query.contains),
         }
     )
-    order = "number" if query.key is None else "+number"  # with the +, SQLite looks up the key and then sorts
+    # A + keeps SQLite from using the index on `number`, so it looks up the key in an index and then sorts the matches.
+    order = "number" if query.key is None else "+number"
     clauses = f"WHERE {all_of(conditions)} ORDER BY {order} DESC LIMIT ?"
     return _select(connection, clauses, (*conditions.values(), limit))
 
 
 def _is_last_expired_status(connection: sqlite3.Connection, key: str, kind: str, number: int, expiry: Expiry) -> bool:
-    """Whether the subject has no newer expired entry."""
+    """Whether the entry with that number is the newest expired entry of its subject in the log STATUS."""
     # A + keeps SQLite from using an index on the column that follows it, so it uses the index on the subject.
     query = f"""SELECT 1 FROM entries WHERE log = ? AND key = ? AND kind = ? AND +number > ? AND +{expiry.condition}
     LIMIT 1"""

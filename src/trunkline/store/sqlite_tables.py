@@ -1,7 +1,7 @@
 """The tables of a SQLite store, and statements for many rows.
 
-At each step of SQLite, Python lets other threads run, and then has to wait for them. So one statement handles many
-rows: while a node checks servers, a statement for each row would take five times as long.
+Each time that Python calls SQLite, it releases the GIL and then has to wait to get it back. Therefore one statement
+handles many rows: while a node is busy with health checks, a statement for each row would take five times as long.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from itertools import chain, islice
 from typing import NamedTuple
 
 FORMAT = 3
-"""The format of these tables, which a file has as `PRAGMA user_version`. See migration.py for older formats."""
+"""The format version of these tables, which is stored as `PRAGMA user_version`. See migration.py for older formats."""
 
 DOCUMENT_TABLES = (
     """CREATE TABLE documents (
@@ -20,7 +20,7 @@ DOCUMENT_TABLES = (
     )""",
     "CREATE TABLE document_parts (id INTEGER PRIMARY KEY, text TEXT NOT NULL)",
 )
-"""A document has its JSON text in `body`. A large one has `parts` instead: the ids of its parts, as a JSON array."""
+"""A document has its JSON text in `body`. A large document has the ids of its parts in `parts`, as a JSON array."""
 
 HISTORY_TABLES = (
     """CREATE TABLE writes (
@@ -55,7 +55,7 @@ ENTRY_TABLES = (
     "CREATE INDEX entries_by_log ON entries (log, number, at)",
     "CREATE INDEX entries_by_subject ON entries (log, key, kind, at)",
 )
-"""Log entries with a row each. `words` is the text that searches look at."""
+"""Log entries that are not in groups, one in each row. `words` is the text that searches look at."""
 
 GROUP_TABLES = (
     """CREATE TABLE entry_groups (
@@ -86,6 +86,7 @@ MAX_VALUES = 999
 
 _DOCUMENTS_WITH_KEYS = """(VALUES {}) AS wanted CROSS JOIN documents
 ON documents.kind = wanted.column1 AND documents.key = wanted.column2"""
+"""A FROM clause that selects the documents with given kinds and keys. `{}` stands for the placeholders of a _Batch."""
 
 Conditions = Mapping[str, object]
 """SQL conditions with one variable each, such as "at >= ?", and the values of these variables."""

@@ -1,4 +1,4 @@
-"""The thread in which all SQL of a store runs, one operation after the other. The event loop only waits."""
+"""The thread that runs all SQL of a store, one operation after the other, so that SQL never blocks the event loop."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from trunkline.store.sqlite_tables import FORMAT
 T = TypeVar("T")
 
 STALLED_AFTER = 0.3
-"""Seconds after which one operation counts as waiting for the disk or for another program."""
+"""An operation that takes longer than this many seconds is assumed to wait for the disk or for another program."""
 
 
 class StoreThread:
@@ -45,15 +45,15 @@ class StoreThread:
         self._failure: StoreUnreadable | None = None
         self._is_closed = False
         self._busy_since = math.inf
-        """When the present operation began, in monotonic time; infinite while the thread is idle."""
+        """When the current operation began, in monotonic time; infinite while the thread is idle."""
 
     @property
     def is_stalled(self) -> bool:
-        """Whether the file has kept an operation waiting for unusually long."""
+        """Whether the current operation has been running for longer than STALLED_AFTER."""
         return time.monotonic() - self._busy_since > STALLED_AFTER
 
     async def run(self, operation: Callable[[], T]) -> T:
-        """Runs an operation after all that were requested before. Raises StoreUnreadable."""
+        """Runs an operation in the thread, after all operations that were requested earlier. Raises StoreUnreadable."""
         if self._is_closed:
             raise StoreUnreadable(f"the store {self._path} is closed")
         try:
@@ -75,7 +75,10 @@ class StoreThread:
 
     @contextmanager
     def transaction(self) -> Iterator[None]:
-        """Inside an operation: commits everything in the block, or nothing. Then checks that the file still exists."""
+        """Commits everything in the block, or nothing, and then checks that the file still exists.
+
+        Use it only inside an operation that is passed to `run`.
+        """
         try:
             with transaction(self._connection):
                 yield
@@ -87,7 +90,7 @@ class StoreThread:
             self._failure = None
 
     async def check(self) -> None:
-        """See Store.check. After a failed write, it tries a small write."""
+        """See Store.check. If the last write failed, this tries a small write to see whether writing works again."""
         if isinstance(self._failure, StoreNotWritable):
             await self.run_transaction(lambda: self._connection.execute(f"PRAGMA user_version = {FORMAT}"))
             return

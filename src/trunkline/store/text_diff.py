@@ -1,7 +1,7 @@
 """The difference between two versions of a large object's text.
 
-The history stores a small change of a large object as such a difference, and computes earlier versions from the
-present one.
+The history stores a small change of a large object as such a difference. It computes earlier versions by undoing the
+differences on the current version.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ MAX_DIFF_SHARE = 0.25
 
 
 class Replacement(NamedTuple):
-    """The text `before` is replaced with `after`. `at` is the number of characters that precede it."""
+    """The text `before` is replaced with `after`. `at` is the offset at which `before` begins, in characters."""
 
     at: int
     before: str
@@ -29,7 +29,7 @@ class Replacement(NamedTuple):
 
 
 TextDiff = tuple[Replacement, ...]
-"""Replacements in ascending order. They are applied one after the other, so each position refers to the new text."""
+"""Replacements in ascending order of their offsets. Each offset assumes that the earlier replacements were applied."""
 
 
 class EarlierObject(JsonObject):
@@ -77,15 +77,16 @@ def diff_between(before: str | None, after: str | None) -> TextDiff | None:
 
 
 def diff_of_ranges(parts: Sequence[str], ranges: Iterable[ChangedRange], new_text: str) -> TextDiff | None:
-    """The difference that these ranges make to a text in parts; None if much of the text has changed."""
+    """The difference between `parts` and `new_text`, given their changed `ranges`; None if much has changed."""
     diff = tuple(_replacement(parts, changed) for changed in ranges)
     length = sum(len(replacement.before) + len(replacement.after) for replacement in diff)
     return diff if length < MAX_DIFF_SHARE * len(new_text) else None
 
 
 def apply_diff(text: str, replacements: Iterable[Replacement]) -> str:
-    """The text after the replacements. Raises EntryUnreadable if the text lacks what is to be replaced."""
-    parts = cut(text)  # there may be thousands of replacements, and each copies only its part
+    """The text after the replacements. Raises EntryUnreadable if a text to be replaced is not at its offset."""
+    # There may be thousands of replacements. With the text in parts, each copies only one part and not the whole text.
+    parts = cut(text)
     for offset, before, after in replacements:
         # Find the part in which the replacement begins, and make the offset relative to that part.
         start = 0
@@ -100,7 +101,9 @@ def apply_diff(text: str, replacements: Iterable[Replacement]) -> str:
             stop += 1
         if offset < 0 or not part.startswith(before, offset):
             raise EntryUnreadable("the history of an object does not fit its text (restore the store from a backup)")
-        parts[start:stop] = [part[:offset] + after + part[offset + len(before) :]]
+        head = part[:offset]
+        tail = part[offset + len(before) :]
+        parts[start:stop] = [head + after + tail]
     return "".join(parts)
 
 
@@ -126,19 +129,23 @@ def _inverse(diffs: Iterable[TextDiff]) -> Iterator[Replacement]:
 
 
 def _replacement(parts: Sequence[str], changed: ChangedRange) -> Replacement:
-    """The replacement for a range, without the prefix and the suffix that its two texts share."""
+    """The replacement for a changed range, without the prefix and the suffix that the old and the new text share."""
     before = "".join(parts[changed.start : changed.stop])
     after = changed.text
-    prefix = _common_prefix_length(before, after)
-    before = before[prefix:]
-    after = after[prefix:]
-    suffix = _common_prefix_length(before[::-1], after[::-1])
-    return Replacement(changed.position + prefix, before[: len(before) - suffix], after[: len(after) - suffix])
+    prefix_length = _common_prefix_length(before, after)
+    before = before[prefix_length:]
+    after = after[prefix_length:]
+    suffix_length = _common_prefix_length(before[::-1], after[::-1])
+    before = before[: len(before) - suffix_length]
+    after = after[: len(after) - suffix_length]
+    return Replacement(changed.position + prefix_length, before, after)
 
 
 def _common_prefix_length(left: str, right: str) -> int:
-    """The number of equal characters at the start of two texts. This uses a binary search, because comparing slices is
-    much faster than a loop over characters."""
+    """The number of equal characters at the start of two texts.
+
+    This uses a binary search, because comparing slices is much faster than a loop over characters.
+    """
 
     def differ_up_to(index: int) -> bool:
         return left[: index + 1] != right[: index + 1]

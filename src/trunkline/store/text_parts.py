@@ -13,17 +13,18 @@ LARGE_TEXT_LENGTH = 200_000
 """A text with at least this many characters is handled in parts."""
 
 PART_LENGTH = 16_000
-"""The shortest length of a part in characters. A part may be up to twice as long."""
+"""The number of characters that `cut` aims for in a part. A part may be up to twice as long."""
 
 MAX_INSERTION_LENGTH = 100_000
-"""Characters that are searched for the next unchanged part. After a longer insertion, the rest counts as changed."""
+"""How many characters ahead the next unchanged part is searched for. If more characters were inserted, the part is not
+found, and the rest of the text counts as changed."""
 
 MAX_SKIPPED_LENGTH = 1_000_000
-"""The most characters by which changed parts extend that search. Without a limit, comparing unrelated texts is slow."""
+"""The upper limit for `skipped_length` in `find_part`. Without a limit, comparing unrelated texts would be slow."""
 
 
 class ChangedRange(NamedTuple):
-    """The old parts `[start:stop]` have become `text`, which begins at `position` in the new version."""
+    """The old `parts[start:stop]` were replaced with `text`, which begins at `position` in the new version."""
 
     start: int
     stop: int
@@ -37,10 +38,10 @@ def is_large(text: object) -> TypeGuard[str]:
 
 
 def cut(text: str) -> list[str]:
-    """Cuts a text into parts of about equal length; at least one."""
+    """Cuts a text into one or more parts of about equal length."""
     count = max(len(text) // PART_LENGTH, 1)
-    limits = [len(text) * index // count for index in range(count + 1)]
-    return [text[start:stop] for start, stop in pairwise(limits)]
+    boundaries = [len(text) * index // count for index in range(count + 1)]
+    return [text[start:stop] for start, stop in pairwise(boundaries)]
 
 
 def changed_ranges(parts: Sequence[str], new_text: str) -> Iterator[ChangedRange]:
@@ -48,13 +49,13 @@ def changed_ranges(parts: Sequence[str], new_text: str) -> Iterator[ChangedRange
     position = 0
     first_unmatched = 0
     for index, part in enumerate(parts):
-        match = find_part(part, new_text, position)
-        if match < 0:
+        part_start = find_part(part, new_text, position)
+        if part_start < 0:
             continue
-        if index > first_unmatched or match > position:
-            yield ChangedRange(first_unmatched, index, position, new_text[position:match])
+        if index > first_unmatched or part_start > position:
+            yield ChangedRange(first_unmatched, index, position, new_text[position:part_start])
         first_unmatched = index + 1
-        position = match + len(part)
+        position = part_start + len(part)
     if first_unmatched < len(parts) or position < len(new_text):
         yield ChangedRange(first_unmatched, len(parts), position, new_text[position:])
 
@@ -62,8 +63,8 @@ def changed_ranges(parts: Sequence[str], new_text: str) -> Iterator[ChangedRange
 def find_part(part: str, text: str, position: int, skipped_length: int = 0) -> int:
     """Where the part begins in the text, at `position` or soon after; -1 if it is not found.
 
-    `skipped_length` is the length of the changed parts before this part. Their new text may precede it, so the search
-    goes that much further.
+    `skipped_length` is the total length of the directly preceding parts that were not found. Their changed text may
+    stand between `position` and this part, so the search goes that much further.
     """
     if text.startswith(part, position):
         return position

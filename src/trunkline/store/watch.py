@@ -13,7 +13,10 @@ from trunkline.store.contract import Revision, Write
 
 
 class Notifier:
-    """Wakes all tasks that wait for new writes. Take the event first, then read, then wait for the event."""
+    """Wakes all tasks that wait for new writes.
+
+    A task must call `next_event` first, then read the writes, and then wait for the event.
+    """
 
     def __init__(self) -> None:
         self.closed = False
@@ -52,4 +55,4 @@ async def follow(
                 raise StoreUnreadable(f"the writes after revision {after} are no longer kept (read the store again)")
             yield write
             after = write.revision
-        del batch, write  # they may be large, and the next write may be made much later
+        del batch, write  # free their memory now: they may be large, and the wait for the next write may be long

@@ -17,13 +17,14 @@ from trunkline.store.json_object import JsonObject, encode, fields_of
 from trunkline.store.text_parts import find_part
 
 CHUNK_SIZE: Final = 2000
-"""A chunk has between this many and twice this many record sets."""
+"""The number of record sets that a new chunk should have. A chunk may have up to twice as many."""
 
 MAX_CACHED_FIELDS: Final = 4
-"""How many record fields, over all zones, have their chunks cached. The chunks of one field may take many megabytes."""
+"""The most lists of record sets whose chunks are cached, in all zones together. One list may take many megabytes."""
 
 _PLACEHOLDER: Final = "NaN"
-"""Replaces an unchanged chunk while a text is parsed. It triggers `parse_constant`, and no stored text contains it."""
+"""Stands for an unchanged chunk in the text that is given to `json.loads`, which calls `parse_constant` for it. No
+stored text contains this constant."""
 
 _quoted = json.encoder.encode_basestring
 """Puts a text in quotes, as JSONEncoder does without `ensure_ascii`."""
@@ -37,7 +38,7 @@ class _Chunk(NamedTuple):
 
 
 _cached_chunks: dict[tuple[str, str], Sequence[_Chunk]] = {}
-"""The chunks that were used last, by zone name and field."""
+"""The most recently used chunks, by the zone's name and the name of the field that has the record sets."""
 
 
 def zone_text(zone: Zone) -> str:
@@ -61,11 +62,11 @@ def zone_text(zone: Zone) -> str:
 def zone_of(body: Body, earlier: Zone) -> Zone:
     """The zone in a stored body. Only the record sets that its `earlier` version lacks are validated."""
     if isinstance(body, JsonObject):
-        fields, unmatched = _parse_changed_chunks(body, earlier)
+        fields, unmatched_record_sets = _parse_changed_chunks(body, earlier)
     else:
         fields = body
-        unmatched = [*earlier.records, *earlier.dynamic_records]
-    reusable = {text_of(record_set): record_set for record_set in unmatched}
+        unmatched_record_sets = [*earlier.records, *earlier.dynamic_records]
+    reusable = {text_of(record_set): record_set for record_set in unmatched_record_sets}
     settings = {field: value for field, value in fields.items() if field not in RECORD_FIELDS}
     records = {field: _record_sets(fields[field], reusable) for field in RECORD_FIELDS if field in fields}
     zone = Zone.model_validate(settings).compact()
@@ -73,34 +74,35 @@ def zone_of(body: Body, earlier: Zone) -> Zone:
 
 
 def _parse_changed_chunks(body: JsonObject, earlier: Zone) -> tuple[Mapping[str, Any], Sequence[RecordSet]]:
-    """Parses the body, but puts a _Chunk wherever the text has a whole chunk of the earlier version.
+    """Parses the body, except for the unchanged chunks of the `earlier` version, which appear as _Chunk objects.
 
     Returns the fields of the body, and the record sets of the earlier chunks that were not found in the text.
     """
     text = body.text
     chunks = [chunk for field in sorted(RECORD_FIELDS) for chunk in _chunks_of(earlier, field)]
-    matched: list[_Chunk] = []
-    unmatched: list[RecordSet] = []
-    gaps: list[str] = []
+    matched_chunks: list[_Chunk] = []
+    unmatched_record_sets: list[RecordSet] = []
+    texts_between_chunks: list[str] = []
     position = 0
     skipped_length = 0
     for chunk in chunks:
         start = find_part(chunk.text, text, position, skipped_length)
         if start < 0:
-            unmatched += chunk.records
+            unmatched_record_sets += chunk.records
             skipped_length += len(chunk.text)
             continue
-        matched.append(chunk)
-        gaps.append(text[position:start])
+        matched_chunks.append(chunk)
+        texts_between_chunks.append(text[position:start])
         position = start + len(chunk.text)
         skipped_length = 0
-    gaps.append(text[position:])
-    chunks_to_insert = iter(matched)
+    texts_between_chunks.append(text[position:])
+    chunks_to_insert = iter(matched_chunks)
     try:
-        fields = json.loads(_PLACEHOLDER.join(gaps), parse_constant=lambda _: next(chunks_to_insert))
-    except (ValueError, StopIteration):  # the text is damaged; `fields_of` reports that
+        short_text = _PLACEHOLDER.join(texts_between_chunks)
+        fields = json.loads(short_text, parse_constant=lambda _: next(chunks_to_insert))
+    except (ValueError, StopIteration):  # the text is damaged; `fields_of` raises the proper error
         fields = fields_of(body)
-    return fields, unmatched
+    return fields, unmatched_record_sets
 
 
 def _record_sets(items: Iterable[Any], reusable: Mapping[Any, RecordSet]) -> tuple[RecordSet, ...]:
@@ -128,12 +130,12 @@ def _chunks_of(zone: Zone, field: str) -> Sequence[_Chunk]:
     chunks = list(_reuse_chunks(records, _cached_chunks.pop(key, ())))
     _cached_chunks[key] = chunks
     for oldest in list(_cached_chunks)[:-MAX_CACHED_FIELDS]:
-        _cached_chunks.pop(oldest, None)  # another thread may do the same
+        _cached_chunks.pop(oldest, None)  # another thread may have removed it already
     return chunks
 
 
 def _reuse_chunks(records: Sequence[RecordSet], cached: Sequence[_Chunk]) -> Iterator[_Chunk]:
-    """All record sets in chunks: the cached chunks that still fit, and new ones between them."""
+    """All record sets in chunks. Cached chunks whose record sets are unchanged are reused; the others are new."""
     # Small chunks are not reused, so that they merge with the record sets that are added next to them.
     by_first_record = {id(chunk.records[0]): chunk for chunk in cached if len(chunk.records) >= CHUNK_SIZE // 2}
     changed_from = 0
@@ -155,8 +157,8 @@ def _new_chunks(records: Sequence[RecordSet]) -> Iterator[_Chunk]:
     if not records:
         return
     count = max(len(records) // CHUNK_SIZE, 1)
-    limits = [len(records) * index // count for index in range(count + 1)]
-    for start, stop in pairwise(limits):
+    boundaries = [len(records) * index // count for index in range(count + 1)]
+    for start, stop in pairwise(boundaries):
         yield _Chunk(records[start:stop], _records_text(records[start:stop]))
 
 
