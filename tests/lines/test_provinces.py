@@ -4,7 +4,7 @@ from tests.support.line_table import table
 from trunkline.lines.catalogue import catalogue
 from trunkline.lines.embedded import embedded, provinces, with_provinces
 from trunkline.lines.known_resolvers import check_resolvers, known_resolvers
-from trunkline.lines.provinces import SEATS, rows_of_provinces
+from trunkline.lines.provinces import UNRELIABLE_CITIES, rows_of_provinces
 
 
 def known_share(of):
@@ -13,12 +13,12 @@ def known_share(of):
     in_provinces = sum(
         size for code, size in matched.items() if (line := catalogue().get(code)) and _carrier_of_province(line)
     )
-    return in_provinces / sum(matched[carrier] for carrier in SEATS)
+    return in_provinces / sum(matched[carrier] for carrier in UNRELIABLE_CITIES)
 
 
 def _carrier_of_province(line):
     area = catalogue().get(line.parent or "")
-    return area is not None and area.parent in SEATS
+    return area is not None and area.parent in UNRELIABLE_CITIES
 
 
 def test_most_addresses_of_the_carriers_have_a_province():
@@ -29,7 +29,7 @@ def test_most_addresses_of_the_carriers_have_a_province():
 def test_carriers_and_countries_are_the_same_with_provinces():
     small = embedded().matched
     complete = with_provinces().matched
-    for line in (*SEATS, "internal", "oversea", "edu", "aws"):
+    for line in (*UNRELIABLE_CITIES, "internal", "oversea", "edu", "aws"):
         assert complete[line] == small[line]
 
 

@@ -1,13 +1,15 @@
-"""Reads databases of IP addresses, such as GeoLite2 and ip2region, into rows of facts.
+"""Reads databases of IP addresses, such as GeoLite2 and ip2region.
 
-    format                   the definition of a file format, and the common part of the binary ones
-    cidr ip2region ip_location_db iptoasn mmdb    the formats, one file each
+The result is a sequence of rows. Each has a range of addresses and its "facts": carrier, province, country and so on.
 
-    names                    carriers, cloud vendors, countries and provinces by name, code or AS number
-    text                     common parts of the text formats
+    format    the definition of a file format
+    names     finds carriers, cloud vendors, countries and provinces by name, code or AS number
+    text      the parts that the text formats have in common
+
+The other modules are the formats: cidr, ip2region, ip_location_db, iptoasn and mmdb.
 
 To add a format, add a module with a FORMAT. The rows of a file become a layer (`lines/layer.py`), and layers are
-combined to a line table.
+combined into a line table.
 """
 
 from __future__ import annotations
@@ -44,24 +46,24 @@ def sniff(path: Path) -> Format:
         raise LayerRefused(path.name, "it is empty")
     if not tail or is_packed(head):  # `sample` returns no tail for gzip files
         raise LayerRefused(path.name, "it is an archive or a compressed file", "unpack it and import the file in it")
-    known = "; ".join(f"{format.name}: {format.title}" for format in formats().values())
-    remedy = f"name its format (--format), or import one of these: {known}"
+    known_formats = "; ".join(f"{format.name}: {format.title}" for format in formats().values())
+    remedy = f"name its format (--format), or import one of these: {known_formats}"
     raise LayerRefused(path.name, "its format is unknown", remedy)
 
 
 def open_rows(path: Path, format: Format, options: ImportOptions, progress: Progress) -> Iterator[Row]:
-    """The rows of a file that have facts, in their order.
+    """The rows of a file, in their order. Rows that say nothing about their network are omitted.
 
-    Raises LayerRefused for a damaged file, another format, more than MAX_ROWS rows, and a file without facts.
-    Errors may occur after some rows were returned.
+    Raises LayerRefused if the file is damaged, has another format, has more than MAX_ROWS rows, or has no usable rows.
+    The error may come after some rows were yielded.
     """
-    number = 0
+    row_count = 0
     try:
-        for number, row in enumerate(format.read(path, options, progress), start=1):
-            if number > MAX_ROWS:
+        for row_count, row in enumerate(format.read(path, options, progress), start=1):
+            if row_count > MAX_ROWS:
                 raise LayerRefused(path.name, f"more than {MAX_ROWS:,} rows", "import a smaller file")
             yield row
     except OSError as error:
         raise LayerRefused(path.name, f"it cannot be read: {error.strerror or error}") from error
-    if not number:
+    if not row_count:
         raise LayerRefused(path.name, "it has no carriers or countries")

@@ -1,4 +1,7 @@
-"""Plain lists of networks. All networks belong to one line, or each has its own line code."""
+"""Plain lists of networks. Either all networks belong to one line, or each is followed by the code of its line.
+
+In this module, a "line" is a set of clients such as `telecom`. A line of the file is called its `text`, or a row.
+"""
 
 from __future__ import annotations
 
@@ -23,9 +26,9 @@ from trunkline.imports.text import (
     sample,
 )
 from trunkline.lines.catalogue import (
+    CARRIERS_WITH_AREAS,
+    CARRIERS_WITH_PROVINCES,
     DEFAULT,
-    WITH_AREAS,
-    WITH_PROVINCES,
     Category,
     canonical,
     catalogue,
@@ -35,48 +38,55 @@ from trunkline.lines.catalogue import (
 )
 from trunkline.lines.layer import NO_FACTS, Facts, Row
 
-_IN_NETWORK = re.compile(r"\d|::")
-"""Occurs in every network, but not in the header of a table, such as `network,line`."""
+_DIGIT_OR_DOUBLE_COLON = re.compile(r"\d|::")
+"""Every network contains a digit or `::`. The header of a table, such as `network,line`, contains neither."""
 _LIKE_NETWORK = re.compile(r"\d\.\d+\.\d|[0-9a-fA-F]:.*:|::")
 _MASK = re.compile(r"(255|0)(\.\d{1,3}){3}")
-_MORE_THAN_ADDRESS = re.compile("[/-]")
-_FLAGS = ("1", "yes", "on", "true")
-"""Values in a configuration that only say that the network is in the list."""
+_PREFIX_OR_RANGE_MARK = re.compile("[/-]")
+_MEMBERSHIP_FLAGS = ("1", "yes", "on", "true")
+"""Values that may follow a network in place of a line code, and say only that the network is in the list."""
 
 
 def read_cidr(path: Path, options: ImportOptions, progress: Progress) -> Iterator[Row]:
     """Reads prefixes, addresses and ranges `first-last`, each with an optional line code. `#` begins a comment."""
     try:
-        default = facts_of_line(options.line) if options.line else NO_FACTS
+        default_facts = facts_of_line(options.line) if options.line else NO_FACTS
     except ValueError as error:
         raise LayerRefused(path.name, str(error)) from error
-    rows = _Rows(default)
+    parser = _RowParser(default_facts)
     header = _header(path)
 
-    def read_line(line: str) -> list[Row]:
-        if header and line.strip() == header:
+    def parse_unless_header(text: str) -> list[Row]:
+        if header and text.strip() == header:
             return []
-        return rows.of_line(line)
+        return parser.parse(text)
 
-    yield from chain.from_iterable(read_lines(path, progress, read_line))
-    options.notices.extend(rows.notices())
+    yield from chain.from_iterable(read_lines(path, progress, parse_unless_header))
+    options.notices.extend(parser.notices())
 
 
 def looks_like_cidr(head: bytes, tail: bytes) -> bool:
-    """Whether the first line with a network has only networks, possibly invalid ones, and at most a line code."""
-    line = first_line(head, _LIKE_NETWORK.search)
+    """Whether a file looks like a list of networks.
+
+    The first row that has a network decides. It may hold only networks (valid or not) and one line code.
+    """
+    text = first_line(head, _LIKE_NETWORK.search)
     try:
-        words = _with_line_last(ListSyntax().words(line))
-    except ValueError:  # an excluded network, which `read_cidr` reports
+        words = _with_code_last(ListSyntax().words(text))
+    except ValueError:  # the row excludes a network; `read_cidr` reports that
         return True
-    if len(words) == 2 or (words and find_line(words[-1])):  # a second word may be another code, such as a country's
+    # In a row of two words, the second may be any code, such as that of a country.
+    ends_with_code = len(words) == 2 or (words and find_line(words[-1]))
+    if ends_with_code:
         words.pop()
     if not words or not is_network(words[0]):
         return False
-    return "/" in words[0] or all(map(is_network, words))
+    # Rows of the other formats begin with a plain address, so a prefix is enough to identify this format.
+    starts_with_prefix = "/" in words[0]
+    return starts_with_prefix or all(map(is_network, words))
 
 
-def _with_line_last(words: list[str]) -> list[str]:
+def _with_code_last(words: list[str]) -> list[str]:
     """Moves the line code to the end: in some tables it comes before its networks."""
     if len(words) < 2:
         return words
@@ -87,37 +97,39 @@ def _with_line_last(words: list[str]) -> list[str]:
 
 
 def _header(path: Path) -> str | None:
-    """The header of a table; None if the first line has a network or begins a list."""
+    """The header row of a table; None if the first row has a network or begins a named list."""
     head, _ = sample(path)
-    line = first_line(head)
-    return None if _IN_NETWORK.search(line) or _NAMED_LIST.match(line) else line
+    text = first_line(head)
+    return None if _DIGIT_OR_DOUBLE_COLON.search(text) or _NAMED_LIST.match(text) else text
 
 
-def _is_prefix(words: list[str], length: str) -> bool:
+def _is_prefix_length(words: list[str], length: str) -> bool:
     """Whether the number after a single address is its prefix length.
 
     The number can also be a flag, so it counts as a length only if the network has no host bits set.
     """
+    if len(words) != 1:
+        return False
     try:
         parse_network(f"{words[0]}/{length}")
     except ValueError:
         return False
-    return len(words) == 1
+    return True
 
 
-class _Rows:
-    """Converts the lines of a file to rows, and counts what it had to interpret."""
+class _RowParser:
+    """Parses the rows of one file. It counts the rows whose meaning it had to guess, for `notices`."""
 
-    def __init__(self, default: Facts) -> None:
-        self._default = default
+    def __init__(self, default_facts: Facts) -> None:
+        self._default_facts = default_facts
         self._syntax = ListSyntax()
         self._host_bits_count = 0
         self._host_bits_example = ""
         self._range_count = 0
 
-    def of_line(self, line: str) -> list[Row]:
-        """The rows for one line of the file: its networks, with the facts of their line code."""
-        words = _with_line_last(self._syntax.words(line))
+    def parse(self, text: str) -> list[Row]:
+        """The networks in one row, each with the carrier, province and country that the row's line code stands for."""
+        words = _with_code_last(self._syntax.words(text))
         if not words:
             return []
         code = ""
@@ -125,18 +137,18 @@ class _Rows:
             code = words.pop()
         if not all(map(is_network, words[1:])):
             raise ValueError("expected only a network and a line code")
-        if code.isdecimal() and _is_prefix(words, code):
+        if code.isdecimal() and _is_prefix_length(words, code):
             words = [f"{words[0]}/{code}"]
             code = ""
         networks = self._networks(words)
-        is_flag = code in _FLAGS and self._default is not NO_FACTS
-        facts = facts_of_line(code) if code and not is_flag else self._default
+        is_flag = code in _MEMBERSHIP_FLAGS and self._default_facts is not NO_FACTS
+        facts = facts_of_line(code) if code and not is_flag else self._default_facts
         if facts is NO_FACTS:
             raise ValueError("this network has no line code: set the line of the whole list (--line)")
         return [(*network, facts) for network in networks]
 
     def notices(self) -> list[str]:
-        """Notices for the operator."""
+        """Remarks for the operator: which kinds of rows were ambiguous, and how they were read."""
         notices = []
         if self._host_bits_count:
             count = "1 network has" if self._host_bits_count == 1 else f"{self._host_bits_count:,} networks have"
@@ -147,11 +159,12 @@ class _Rows:
         return notices
 
     def _networks(self, words: list[str]) -> list[tuple[int, int, int]]:
+        """The networks in the words of a row, each as (32 or 128 bits, first address, last address)."""
         if len(words) == 2:
             first, second = words
             if _MASK.fullmatch(second):
                 return [parse_masked(first, second)]
-            are_addresses = not _MORE_THAN_ADDRESS.search(first + second)
+            are_addresses = not _PREFIX_OR_RANGE_MARK.search(first + second)
             is_one_family = (":" in first) == (":" in second)
             if are_addresses and is_one_family:
                 return [self._first_and_last(first, second)]
@@ -160,17 +173,19 @@ class _Rows:
     def _first_and_last(self, first: str, last: str) -> tuple[int, int, int]:
         """The range between two addresses in one row.
 
-        The addresses could also be two servers. They count as a range if it consists of whole networks (/24, or /64
-        for IPv6), or if an earlier row had a range.
+        The addresses could also mean two single servers. They count as a range if it consists of whole networks (/24,
+        or /64 for IPv6), if an earlier row had a range, or if no address lies between them.
         """
-        bits, low, high = parse_range(first, last)
-        host_bits = 8 if bits == 32 else 64
+        address_bits, low, high = parse_range(first, last)
+        host_bits = 8 if address_bits == 32 else 64
         host_mask = (1 << host_bits) - 1
         is_whole_networks = (low & host_mask) == 0 and (high & host_mask) == host_mask
-        if high - low > 1 and not self._range_count and not is_whole_networks:
+        earlier_row_had_range = self._range_count > 0
+        are_adjacent = high - low <= 1
+        if not (is_whole_networks or earlier_row_had_range or are_adjacent):
             raise ValueError("write first-last if this is a range, or else each address in a row of its own")
         self._range_count += 1
-        return bits, low, high
+        return address_bits, low, high
 
     def _network(self, text: str) -> tuple[int, int, int]:
         first, dash, last = text.partition("-")
@@ -189,7 +204,7 @@ class _Rows:
 
 @lru_cache(maxsize=1 << 12)
 def facts_of_line(code: str) -> Facts:
-    """The facts that a line stands for, by code or alias: cn_telecom_guangdong is China Telecom, Guangdong, China.
+    """The facts that a line code or alias stands for: cn_telecom_guangdong means China Telecom, Guangdong and China.
 
     Raises ValueError with a remedy for unknown lines, for `default`, and for lines that combine provinces or countries
     (cn_telecom_huanan, os_asia), because a network is in a single province or country.
@@ -200,8 +215,8 @@ def facts_of_line(code: str) -> Facts:
     line = find_line(code)
     if line is None:
         code = printable(code)
-        close = get_close_matches(code.lower(), _facts_by_line(), n=1)
-        guess = f"; did you mean {close[0]}?" if close else ""
+        similar_codes = get_close_matches(code.lower(), _facts_by_line(), n=1)
+        guess = f"; did you mean {similar_codes[0]}?" if similar_codes else ""
         raise ValueError(
             f"{code} is not a built-in line (networks of a custom line belong in its configuration){guess}"
         )
@@ -224,9 +239,9 @@ def _facts_by_line() -> Mapping[str, Facts]:
             case Category.SEARCH:
                 facts[code] = Facts(search=code, evidence=code)
     for row in read_rows("provinces.csv"):
-        for stem in (*WITH_AREAS, *WITH_PROVINCES):
-            carrier = "" if stem == "region" else stem
-            code = f"cn_{stem}_{row['code']}"
+        for code_part in (*CARRIERS_WITH_AREAS, *CARRIERS_WITH_PROVINCES):
+            carrier = "" if code_part == "region" else code_part  # the lines cn_region_… are for any carrier
+            code = f"cn_{code_part}_{row['code']}"
             facts[code] = Facts(carrier, row["iso"], "CN", evidence=code)
     countries = [row["iso"] for row in read_rows("continents.csv")]
     for iso in ("CN", *countries):
@@ -236,82 +251,107 @@ def _facts_by_line() -> Mapping[str, Facts]:
 
 
 _SEPARATORS = re.compile(r"""[\s,;|"'{}=\u3001\u3002]+""")  # the escapes are the Chinese comma and full stop
-_COMMENT = re.compile(r"#|//|^\s*```|^\s*;|^\s*!(?!.*\d[.:])")  # a ! before an address excludes it, and is no comment
+_COMMENT = re.compile(
+    r"""
+    \# | //                   # anywhere in a row
+    | ^\s*```                 # a code fence of Markdown
+    | ^\s*;                   # at the start of a row
+    | ^\s*!(?!.*\d[.:])       # at the start of a row, unless an address follows: then the ! excludes that address
+    """,
+    re.VERBOSE,
+)
+"""Matches the start of a comment that extends to the end of the row."""
 _BLOCK_COMMENT = re.compile(r"/\*.*?\*/")
 _RANGE_DASH = re.compile(r"(?<=\S)\s+-\s+|\s*[~\u2013\u2014]\s*")  # " - ", a tilde, an en dash or an em dash
 _BULLET = re.compile(r"^\s*-\s+")
 _NETWORK = re.compile(r"[0-9a-fA-F]*[.:][0-9a-fA-F.:/-]*")
 
 _NAMED_LIST = re.compile(
-    r"""\s*(?:(?:ip\s+|ipv6\s+)?(?:acl|define|set|object-group\s+network|prefix-list|access-list(?:\s+standard)?
-    |add(?!\s+\w+=))\s+|add\s.*\blist=)"?([\w.-]+)""",
+    r"""
+    \s*
+    (?:
+        (?:ip\s+|ipv6\s+)?
+        (?:
+            acl                               # BIND, Squid
+            | define | set                    # nftables
+            | object-group\s+network          # Cisco
+            | prefix-list                     # Cisco
+            | access-list(?:\s+standard)?     # Cisco
+            | add(?!\s+\w+=)                  # ipset
+        )
+        \s+
+        | add\s.*\blist=                      # RouterOS
+    )
+    "?(?P<name>[\w.-]+)
+    """,
     re.VERBOSE,
 )
-"""The name of a list in a statement of a name server, firewall or router."""
+"""Matches a statement that names a list, in the configuration of a name server, firewall or router."""
 
 _FAMILY_SUFFIX = re.compile(r"[-_]?(?:ip)?v?(?<!\d)[46]$")
-"""The end of a name by which lists of IPv4 and IPv6 networks differ."""
+"""The suffix that distinguishes the IPv4 and IPv6 versions of a list, as in telecom_v4 and telecom6."""
 
-_STATEMENTS = {
+_STATEMENT_KEYWORDS = {
     *("acl", "geo", "allow", "default", "ranges", "set_real_ip_from"),  # BIND, nginx, Squid
     *("add", "create", "table", "set", "define", "type", "typeof", "flags", "interval", "auto-merge", "elements"),
     *("ip", "ipv6", "/ip", "/ipv6", "access-list", "prefix-list", "permit"),  # Cisco, RouterOS
     *("object-group", "network-object", "network", "remark"),
     *("ip-cidr", "ip-cidr6", "payload:"),  # rules of proxies
 }
-"""The first words of statements. Of a line that begins with one, only the networks are used."""
+"""The first words of configuration statements. From a row that begins with such a word, only the networks are used."""
 
-_EXCLUDING = {
+_EXCLUDING_WORDS = {
     *("deny", "drop", "reject", "del", "delete", "destroy"),  # actions
     *("no", "not", "!", "except", "exclude"),  # negations
     *("route", "via"),  # routing tables
 }
-"""Words in lines whose networks are not part of the list."""
+"""Words which mean that the networks in their row are not part of the list."""
 
 
 class ListSyntax:
-    """Extracts the networks from the lines of one file, which may be the configuration of another program."""
+    """Extracts the networks from the rows of one file, which may be the configuration of another program."""
 
     def __init__(self) -> None:
         self._in_comment = False
         self._current_list = ""
         self._list_with_networks = ""
 
-    def words(self, line: str) -> list[str]:
-        """The networks in a line, with a code after them if there is one. Raises ValueError if they are excluded."""
-        if not line.isascii():
-            line = normalize("NFKC", line)
-        line = self._without_blocks(line)
-        line = _COMMENT.split(line, maxsplit=1)[0]
-        if named := _NAMED_LIST.match(line):
-            self._current_list = named[1]
-        statement, brace, elements = line.rpartition("{")
+    def words(self, text: str) -> list[str]:
+        """The networks in a row, and its line code if it has one. Raises ValueError if the row excludes networks."""
+        if not text.isascii():
+            text = normalize("NFKC", text)
+        text = self._without_block_comments(text)
+        text = _COMMENT.split(text, maxsplit=1)[0]
+        if named_list := _NAMED_LIST.match(text):
+            self._current_list = named_list["name"]
+        statement, brace, elements = text.rpartition("{")
         if brace:
             words = _words_of_statement(_words(statement)) + _words(elements)
         else:
-            words = _words_of_statement(_words(line))
+            words = _words_of_statement(_words(text))
         if any(map(is_network, words)):
             self._refuse_another_list()
         return words
 
     def _refuse_another_list(self) -> None:
-        """Raises ValueError for a second list with networks: such lists are usually of different carriers."""
+        """Raises ValueError if a second list has networks, because two lists usually belong to different carriers."""
         earlier = self._list_with_networks
         current = self._current_list
         if earlier and _FAMILY_SUFFIX.sub("", current) != _FAMILY_SUFFIX.sub("", earlier):
             raise ValueError(f"this file has several lists, {earlier} and {current}: import each from its own file")
         self._list_with_networks = current
 
-    def _without_blocks(self, line: str) -> str:
-        """The line without comments between /* and */. A comment may have begun in an earlier line."""
+    def _without_block_comments(self, text: str) -> str:
+        """The row without comments between /* and */. A comment may have begun in an earlier row."""
         if self._in_comment:
-            _, end, line = line.partition("*/")
-            self._in_comment = not end
-        if "/*" not in line:
-            return line
-        line, begin, _ = _BLOCK_COMMENT.sub(" ", line).partition("/*")
-        self._in_comment = bool(begin)
-        return line
+            self._in_comment = "*/" not in text
+            _, _, text = text.partition("*/")
+        if "/*" not in text:
+            return text
+        text = _BLOCK_COMMENT.sub(" ", text)
+        self._in_comment = "/*" in text
+        before_comment, _, _ = text.partition("/*")
+        return before_comment
 
 
 def is_network(word: str) -> bool:
@@ -328,20 +368,22 @@ def _words(text: str) -> list[str]:
 
 
 def _words_of_statement(words: list[str]) -> list[str]:
-    """Only the networks if the words are a statement; otherwise all words.
+    """Returns the networks of a configuration statement, or all words of any other row.
 
-    A statement begins with a keyword, or with the number of an entry and then a keyword.
+    A statement begins with a keyword, or with the number of an entry and then a keyword. Raises ValueError if the
+    words exclude networks from the list.
     """
     if not words:
         return []
-    lower = [word.lower() for word in words]
+    lower_words = [word.lower() for word in words]
     networks = [word for word in words if is_network(word)]
     if networks:
-        before_networks = lower[: words.index(networks[0])]
-        if not _EXCLUDING.isdisjoint(before_networks):
+        words_before_networks = lower_words[: words.index(networks[0])]
+        if _EXCLUDING_WORDS.intersection(words_before_networks):
             raise ValueError("only networks that belong to the list can be imported: remove this row")
-    keywords = lower[:2] if lower[0].isdecimal() else lower[:1]
-    is_statement = not _STATEMENTS.isdisjoint(keywords) or lower[0] in _EXCLUDING
+    leading_words = lower_words[:2] if lower_words[0].isdecimal() else lower_words[:1]
+    starts_with_keyword = bool(_STATEMENT_KEYWORDS.intersection(leading_words))
+    is_statement = starts_with_keyword or lower_words[0] in _EXCLUDING_WORDS
     return networks if is_statement else words
 
 

@@ -9,33 +9,36 @@ from pathlib import Path
 from trunkline.lines.layer import Row
 
 MAX_ROWS = 5_000_000
-"""Limit for the rows of a file."""
+"""The most rows that a file may have."""
 
 Progress = Callable[[int, int], None]
-"""Called regularly while a file is read: bytes read, bytes in total."""
+"""A function that is called regularly while a file is read, with the bytes read so far and the size of the file."""
 
 
 @dataclass(frozen=True, slots=True)
 class ImportOptions:
-    """Options of an import. `line` is the line of a plain list of networks. With `cities`, networks in mainland China
-    get their city as `evidence`. The reader appends messages to `notices`."""
+    """The options of an import."""
 
     line: str = ""
+    """For a plain list of networks, the line that they belong to."""
     cities: bool = False
+    """Whether networks in mainland China get the name of their city as `Facts.evidence`."""
     notices: list[str] = field(default_factory=list, compare=False)
+    """An output: the format's reader appends its remarks for the operator to this list."""
 
 
 @dataclass(frozen=True, slots=True)
 class Format:
-    """A file format. `name` is used in options, and `title` is a short description.
-
-    `looks_like` detects the format from the first and the last 64 KiB. For a gzip file it gets only the first 64 KiB,
-    after decompression. `read` returns the rows; it raises LayerRefused for invalid content and OSError if the file
-    cannot be read. `built_at` returns the date of the data in seconds since the epoch, 0 if it is unknown.
-    """
+    """A file format that can be imported."""
 
     name: str
+    """The name that the option `--format` takes."""
     title: str
+    """A short description."""
     looks_like: Callable[[bytes, bytes], bool]
+    """Whether a file has this format, judging by its first and its last 64 KiB. For a gzip file, the first argument is
+    decompressed and the second is empty."""
     read: Callable[[Path, ImportOptions, Progress], Iterator[Row]]
+    """Yields the rows of a file. Raises LayerRefused for invalid content, and OSError if the file cannot be read."""
     built_at: Callable[[Path], float] = lambda path: 0.0
+    """The date of the data in a file, in seconds since the epoch; 0 if it is unknown."""

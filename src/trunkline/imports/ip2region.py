@@ -1,18 +1,21 @@
-"""ip2region databases, *.xdb. A file has one address family. Each range has a text with country, province, owner …
+"""ip2region databases, *.xdb. A file has one address family. Each range has a text: country, province, owner …
 
-    header          little endian: u16 version, u16 policy, u32 made at, u32 first entry, u32 last entry, u16 4 or 6 …
+A file consists of:
+
+    header          little endian: u16 version, u16 policy, u32 build time, u32 offset of the first entry,
+                    u32 offset of the last entry, u16 address family (4 or 6), …
     vector index    256 × 256 × 8 bytes, for lookups; not used here
     texts           UTF-8
     entries         first and last address (u32; 16 bytes big endian for IPv6), u16 text length, u32 text offset
 
-Version 2 is IPv4; version 3 says in its header which family it is.
+A file of version 2 is always IPv4. In version 3, the header gives the address family.
 
 The texts have three layouts. `0` and empty fields are unknown. Files that users build themselves can have more fields
 at the end.
 
     country|area|province|city|owner        until 2024
     country|province|city|owner             2025
-    country|province|city|owner|code        since 2026; outside China in English, `code` is the country's
+    country|province|city|owner|code        since 2026; `code` is the country code, and names abroad are in English
 """
 
 from __future__ import annotations
@@ -32,7 +35,7 @@ _HEADER = struct.Struct("<HHIIIHH")
 _TEXTS_OFFSET = 256 + 256 * 256 * 8
 """Offset of the first text: it follows the header and the vector index."""
 
-_ENTRIES = {32: struct.Struct("<IIHI"), 128: struct.Struct("<16s16sHI")}
+_ENTRY_BY_BITS = {32: struct.Struct("<IIHI"), 128: struct.Struct("<16s16sHI")}
 _MAX_TEXT_BYTES = 2048
 """The maximum length of the text of a range."""
 
@@ -40,7 +43,7 @@ _ENTRIES_PER_READ = 1 << 15
 
 
 def read_xdb(path: Path, options: ImportOptions, progress: Progress) -> Iterator[Row]:
-    """The ranges with facts; equal neighbours are joined."""
+    """The ranges about which the file says something. Adjacent ranges with equal facts are joined."""
     if not path.stat().st_size:
         raise LayerRefused(path.name, "it is empty")
     try:
@@ -54,32 +57,32 @@ def read_xdb(path: Path, options: ImportOptions, progress: Progress) -> Iterator
 def looks_like_xdb(head: bytes, tail: bytes) -> bool:
     """Whether an uncompressed file begins with a valid header."""
     try:
-        return bool(tail and _entries(head))
+        return bool(tail and _locate_entries(head))
     except ValueError:
         return False
 
 
-def _entries(content: mmap | bytes) -> tuple[int, int, int]:
-    """(bits, offset of the first entry, end of the last entry) from the header."""
+def _locate_entries(content: mmap | bytes) -> tuple[int, int, int]:
+    """Reads the header. Returns (32 or 128 bits, offset of the first entry, offset after the last entry)."""
     if len(content) < _HEADER.size:
         raise ValueError("its header is incomplete")
-    version, _policy, _built_at, first, last, family, _width = _HEADER.unpack_from(content)
+    version, _policy, _built_at, first_offset, last_offset, family, _width = _HEADER.unpack_from(content)
     if version == 2:
         family = 4
     bits = {4: 32, 6: 128}.get(family)
     if version not in (2, 3) or bits is None:
         raise ValueError("its version is unknown")
-    size = _ENTRIES[bits].size
-    if first < _TEXTS_OFFSET or last < first or (last - first) % size:
+    entry_size = _ENTRY_BY_BITS[bits].size
+    if first_offset < _TEXTS_OFFSET or last_offset < first_offset or (last_offset - first_offset) % entry_size:
         raise ValueError("its header has invalid offsets")
-    return bits, first, last + size
+    return bits, first_offset, last_offset + entry_size
 
 
 def _rows(content: mmap, progress: Progress) -> Iterator[Row]:
-    bits, begin, end = _entries(content)
+    bits, begin, end = _locate_entries(content)
     if end > len(content):
         raise ValueError("it is incomplete")
-    if (end - begin) // _ENTRIES[bits].size > MAX_ROWS:
+    if (end - begin) // _ENTRY_BY_BITS[bits].size > MAX_ROWS:
         raise ValueError(f"more than {MAX_ROWS:,} rows")
     facts_at = lru_cache(maxsize=1 << 17)(partial(_facts_at, content))
     lowest_allowed = 0
@@ -92,7 +95,7 @@ def _rows(content: mmap, progress: Progress) -> Iterator[Row]:
 
 def _ranges(content: mmap, bits: int, begin: int, end: int, progress: Progress) -> Iterator[tuple[int, int, int, int]]:
     """(first address, last address, length of the text, offset of the text) of each entry."""
-    entry = _ENTRIES[bits]
+    entry = _ENTRY_BY_BITS[bits]
     for position in range(begin, end, _ENTRIES_PER_READ * entry.size):
         progress(position, len(content))
         part = content[position : min(end, position + _ENTRIES_PER_READ * entry.size)]
@@ -120,28 +123,31 @@ FORMAT = Format("xdb", "ip2region, *.xdb", looks_like_xdb, read_xdb, xdb_built_a
 
 
 def facts_of_region(text: str) -> Facts:
-    """The facts in a text: country, and in mainland China province and carrier or cloud vendor.
+    """The facts in the text of a range: its country, and in mainland China its province and carrier or cloud vendor.
 
-    `evidence` has only the fields that were used, so that there are few different facts.
+    `evidence` has only the fields that were used. Without the city, many ranges share the same Facts.
     """
     fields = ["" if field == "0" else field.strip() for field in text.split("|")]
-    return _facts(*_split(fields))
+    return _facts(*_named_fields(fields))
 
 
-def _split(fields: list[str]) -> tuple[str, str, str, str]:
-    """(country, country code, province, owner), each "" if unknown."""
+def _named_fields(fields: list[str]) -> tuple[str, str, str, str]:
+    """The (country, country code, province, owner) in the fields of any of the three layouts, each "" if unknown."""
     padded = [*fields, "", "", "", ""]
     country, second, third, fourth, fifth = padded[:5]
     if len(fields) < 5:  # the layout of 2025
         return country, "", second, fourth
-    if code := _code(country, fifth):  # the layout since 2026
+    if code := _country_code_in(country, fifth):  # the layout since 2026
         return country, code, second, fourth
     return country, "", third, fifth  # the layout until 2024
 
 
-def _code(country: str, last: str) -> str:
-    """The last field if it is the country code; otherwise "". It could be an owner with two letters, such as BT."""
-    code = country_code(last) if len(last) == 2 and last.isascii() else ""
+def _country_code_in(country: str, last_field: str) -> str:
+    """The last field if it is the code of that country; otherwise "".
+
+    Two letters alone are not enough, because in the oldest layout the last field is the owner, such as BT.
+    """
+    code = country_code(last_field) if len(last_field) == 2 and last_field.isascii() else ""
     code_of_name = country_code(country)
     is_separate_region = code_of_name == "CN" and code in SEPARATE_REGIONS
     return code if code_of_name in ("", code) or is_separate_region else ""

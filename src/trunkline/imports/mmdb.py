@@ -1,17 +1,19 @@
-"""MaxMind DB files, *.mmdb, of any vendor. The fields of the records determine what they contain.
+"""MaxMind DB files, *.mmdb, of any vendor. These fields of the data records are used, in these products:
 
     autonomous_system_number  isp     GeoLite2-ASN, GeoIP2-ISP, DB-IP, ip-location-db
     asn                               IPinfo Lite
     country.iso_code  subdivisions    GeoLite2 and GeoIP2 Country, City; DB-IP
     country_code  state1              ip-location-db; IPinfo Lite
 
-Other fields are ignored. The library maxminddb decodes the records, but iterating with it is slow. So this module reads
-the search tree itself (https://maxmind.github.io/MaxMind-DB/). A node of the tree has two records: one for addresses
-whose next bit is 0, and one for 1. What a record means depends on how it compares with the number of nodes:
+Other fields are ignored. The library maxminddb decodes the data records, but iterating with it is slow. So this module
+walks the search tree itself (https://maxmind.github.io/MaxMind-DB/).
 
-    lower     the index of another node
-    equal     no data
-    higher    an offset of data
+A node of the tree has two numbers, which the specification also calls records: one for addresses whose next bit is 0,
+and one for addresses whose next bit is 1. What such a number means depends on how it compares with the node count:
+
+    lower     it is the index of another node
+    equal     there are no data for these addresses
+    higher    it points to a data record
 """
 
 from __future__ import annotations
@@ -45,7 +47,7 @@ _MAX_VALUES = 1_000
 
 
 def read_mmdb(path: Path, options: ImportOptions, progress: Progress) -> Iterator[Row]:
-    """The networks with facts; equal neighbours are joined."""
+    """The networks about which the file says something. Adjacent networks with equal facts are joined."""
     try:
         with path.open("rb") as file, mmap(file.fileno(), 0, access=ACCESS_READ) as content:
             tree = _tree(path, content)
@@ -76,9 +78,10 @@ def _tree(path: Path, content: mmap) -> Tree:
 
 
 class _Records:
-    """The records of a file. Each is decoded once, even if many networks refer to it.
+    """The data records of a file. Each is decoded once, even if many networks refer to it.
 
-    Until a record has facts, `unused_fields` has the field names of the last record, for the error message.
+    As long as no record had usable fields, `unused_fields` lists the field names of the last record that was decoded.
+    They are shown in the error for a file without usable fields. After the first usable record it stays empty.
     """
 
     def __init__(self, tree: Tree, *, cities: bool) -> None:
@@ -162,7 +165,7 @@ def mmdb_built_at(path: Path) -> float:
 
 
 SEPARATOR = 16
-"""Zero bytes between the tree and the data."""
+"""The number of zero bytes between the tree and the data records."""
 
 _MAX_NODES = 4 * MAX_ROWS
 _PROGRESS_STEP = 1 << 16
@@ -174,7 +177,10 @@ _IPV4_ALIASES = {(0xFFFF << 32, 32), (0x2002 << 112, 112), (0x2001_0000 << 96, 9
 
 @dataclass(frozen=True, slots=True)
 class Tree:
-    """A search tree at the beginning of `content`. `bits` is 32 or 128, `record_size` 24, 28 or 32 bits."""
+    """The search tree at the beginning of `content`.
+
+    `bits` is the width of an address: 32 or 128. `nodes` is the node count. `record_size` is 24, 28 or 32 bits.
+    """
 
     content: mmap | bytes
     bits: int
@@ -182,7 +188,9 @@ class Tree:
     record_size: int
 
     def __post_init__(self) -> None:
-        is_supported = self.bits in (32, 128) and self.record_size in _SPLIT and 0 < self.nodes <= _MAX_NODES
+        is_supported = (
+            self.bits in (32, 128) and self.record_size in _SPLIT_BY_RECORD_SIZE and 0 < self.nodes <= _MAX_NODES
+        )
         if not is_supported:
             raise ValueError("its metadata describe an unsupported tree")
         if self.size + SEPARATOR > len(self.content):
@@ -191,37 +199,39 @@ class Tree:
     @property
     def size(self) -> int:
         """The size of the tree in bytes."""
-        return self.nodes * self.record_size // 4  # two records a node, eight bits a byte
+        return self.nodes * self.record_size // 4  # a node has 2 records, and a byte has 8 bits
 
 
 def leaves(tree: Tree, progress: Progress) -> Iterator[tuple[int, int, int, int]]:
-    """(32 or 128 bits, first address, last address, offset of its data), in ascending order for each address family.
+    """Each network that has data, as (32 or 128 bits, first address, last address, offset of its data record).
+
+    The networks of each address family are in ascending order.
 
     In an IPv6 tree the network ::/96 has the data of IPv4. Raises ValueError for a tree with loops.
     """
     content = tree.content
-    nodes = tree.nodes
-    node_size = tree.record_size // 4  # in bytes: two records, eight bits a byte
-    split = _SPLIT[tree.record_size]
-    record_to_offset = tree.size - nodes
+    node_count = tree.nodes
+    node_size = tree.record_size // 4  # in bytes: a node has 2 records, and a byte has 8 bits
+    split = _SPLIT_BY_RECORD_SIZE[tree.record_size]
+    record_to_offset = tree.size - node_count  # add this to a record that points to data, to get the file offset
     visited = 0
     pending = [(0, 0, tree.bits)]  # a stack of (record, first address, number of host bits)
     while pending:
         record, first, host_bits = pending.pop()
         if (first, host_bits) in _IPV4_ALIASES:
             continue
-        if record < nodes:
+        if record < node_count:
             visited += 1
-            if visited > nodes or not host_bits:
+            if visited > node_count or not host_bits:
                 raise ValueError("its search tree has loops")
             if visited % _PROGRESS_STEP == 0:
                 progress(visited * node_size, len(content))
             offset = record * node_size
             host_bits -= 1
             left, right = split(int.from_bytes(content[offset : offset + node_size], "big"))
-            if right != nodes:
+            if right != node_count:
                 pending.append((right, first | (1 << host_bits), host_bits))
-            if left != nodes:
+            if left != node_count:
                 pending.append((left, first, host_bits))
         else:
             is_ipv4 = host_bits <= 32 and first >> 32 == 0
@@ -230,13 +240,13 @@ def leaves(tree: Tree, progress: Progress) -> Iterator[tuple[int, int, int, int]
             yield bits, first, last, record + record_to_offset
 
 
-_SPLIT: Mapping[int, Callable[[int], tuple[int, int]]] = {
+_SPLIT_BY_RECORD_SIZE: Mapping[int, Callable[[int], tuple[int, int]]] = {
     24: lambda node: (node >> 24, node & 0xFF_FFFF),
     28: lambda node: (node >> 32 | (node >> 4 & 0xF00_0000), node & 0xFFF_FFFF),
     32: lambda node: (node >> 32, node & 0xFFFF_FFFF),
 }
-"""Record size → function that splits a node into its two records. With 28 bits, the middle byte has the highest four
-bits of both."""
+"""For each record size, the function that splits a node into its two records. With 28 bits, the node's middle byte has
+the highest four bits of each record."""
 
 
 FORMAT = Format("mmdb", "MaxMind, DB-IP, IPinfo or ip-location-db, *.mmdb", looks_like_mmdb, read_mmdb, mmdb_built_at)

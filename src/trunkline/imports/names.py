@@ -16,7 +16,9 @@ _CHINA = {"iso": "CN", "name": "China", "zh": "中国"}
 
 
 def network_facts(asn: str, owner: str, country: str) -> Facts | None:
-    """The facts for an AS number ("4134", "AS4134"; "" or "0": none), an owner's name and a country.
+    """The facts for an AS number, an owner's name and a country.
+
+    `asn` is a text such as "4134" or "AS4134". It is "" or "0" if the network has no AS number.
 
     The curated list of AS numbers takes precedence over the owner's name (`owner_facts`). If a network has an AS
     number, but neither source names a carrier, its carrier is NO_CARRIER.
@@ -24,8 +26,8 @@ def network_facts(asn: str, owner: str, country: str) -> Facts | None:
     Returns None if there are no facts. Raises ValueError for an invalid AS number.
     """
     number = _parse_asn(asn)
-    listed = listed_networks().get(number)
-    facts = listed or owner_facts(owner, country)
+    curated_facts = listed_networks().get(number)
+    facts = curated_facts or owner_facts(owner, country)
     if number and not facts.carrier:
         facts = replace(facts, carrier=NO_CARRIER)
     facts = replace(facts, country=country, asn=number)
@@ -34,10 +36,11 @@ def network_facts(asn: str, owner: str, country: str) -> Facts | None:
 
 @lru_cache(maxsize=1 << 16)
 def owner_facts(owner: str, country: str) -> Facts:
-    """The carrier or cloud vendor with this name in mainland China; NO_FACTS for other countries.
+    """The carrier or cloud vendor that has this owner name. Outside mainland China the result is always NO_FACTS.
 
-    Otherwise foreign carriers with similar names would match too, such as CMPak, CenturyLink and 中华电信. And nine
-    tenths of the networks abroad that ip2region assigns to Alibaba belong to others.
+    Names are not matched abroad, because foreign carriers with similar names would match too, such as CMPak,
+    CenturyLink and 中华电信. Also, nine tenths of the networks abroad that ip2region assigns to Alibaba
+    belong to other owners.
     """
     if country != "CN":
         return NO_FACTS
@@ -49,7 +52,7 @@ def owner_facts(owner: str, country: str) -> Facts:
 
 
 def _parse_asn(asn: str) -> str:
-    """The digits of an AS number; empty for none or 0. Raises ValueError for other text."""
+    """The digits of an AS number; empty if the text is empty or 0. Raises ValueError if it is not an AS number."""
     number = asn.strip().upper().removeprefix("AS").lstrip("0")
     if not number:
         return ""
@@ -61,12 +64,12 @@ def _parse_asn(asn: str) -> str:
 
 @cache
 def _patterns() -> Sequence[tuple[str, re.Pattern[str]]]:
-    """(line, pattern for names of owners); the first match counts."""
+    """Pairs of a line and a pattern for the names of its owners. The first pattern that matches decides."""
     return [(row["line"], re.compile(row["pattern"], re.IGNORECASE)) for row in read_rows("owners.csv", _PACKAGE)]
 
 
 SEPARATE_REGIONS = ("HK", "MO", "TW")
-"""Codes that are provinces in some databases, but have country lines in the catalogue."""
+"""Regions that some databases treat as provinces of China. In the catalogue they have lines like countries."""
 
 _SUFFIX = re.compile(
     r"(省|市|(壮族|回族|维吾尔)?自治区|特别行政区"
@@ -80,7 +83,7 @@ _SUFFIX = re.compile(
 def region_codes(country: str, province: str) -> tuple[str, str]:
     """(country, province) as codes, each "" if unknown: ("中国", "广东省") → ("CN", "GD").
 
-    Hong Kong, Macao and Taiwan have country codes. Provinces of other countries are ignored.
+    Hong Kong, Macao and Taiwan are returned as countries. Provinces of countries other than China are ignored.
     """
     code = country_code(country)
     if code != "CN":
@@ -105,7 +108,7 @@ def province_code(text: str) -> str:
 
 @cache
 def _codes(kind: str) -> Mapping[str, str]:
-    """The code of each country or province, by all its spellings in lower case."""
+    """Maps every spelling of a country or province, in lower case, to its code. `kind` is "country" or "province"."""
     rows = [*read_rows("provinces.csv")] if kind == "province" else [_CHINA, *read_rows("continents.csv")]
     codes = {row[column].casefold(): row["iso"] for row in rows for column in ("iso", "name", "zh")}
     for row in read_rows("places.csv", _PACKAGE):

@@ -1,7 +1,7 @@
 """Reads text files with IP address data line by line, and reports errors with line numbers. Supports gzip.
 
 The encoding is detected as in `documents/reading/decode.py`, but one line at a time, because a file can have gigabytes.
-Addresses and networks have fast parsers of their own, because a file can have millions of them.
+This module has its own parsers for addresses and networks, because `ipaddress` is too slow for millions of them.
 """
 
 from __future__ import annotations
@@ -30,10 +30,10 @@ FORMAT_SAMPLE_BYTES = 1 << 16
 
 MAX_LINE_BYTES = 1 << 16
 MAX_SIZE = 4 << 30
-"""Bytes of a text after decompression."""
+"""The most bytes of text in a file, after decompression."""
 
 MAX_LINES = 2 * MAX_ROWS
-"""Limit for all lines, including comments and empty ones."""
+"""The most lines in a file, including comments and empty lines."""
 
 _MAX_QUOTED_LENGTH = 60
 """Maximum number of characters of a file that a message quotes."""
@@ -45,9 +45,10 @@ _GZIP_ERRORS = (EOFError, zlib.error)
 
 
 def text_format(name: str, title: str, read_row: Callable[[str], Row | None], is_row: Callable[[str], Any]) -> Format:
-    """A format with a row in each line that is not empty.
+    """Builds a Format for files that have one row in each line that is not empty.
 
-    `is_row` tests the first line of a file to detect the format. Both functions raise ValueError for invalid lines.
+    `read_row` parses a line. `is_row` is called with the first line of a file, to detect the format. Both functions
+    raise ValueError for invalid lines.
     """
 
     def looks_like(head: bytes, tail: bytes) -> bool:
@@ -63,11 +64,12 @@ def text_format(name: str, title: str, read_row: Callable[[str], Row | None], is
 
 
 def sample(path: Path) -> tuple[bytes, bytes]:
-    """The first and the last 64 KiB of a file. For a gzip file, the first part is decompressed and the last empty."""
+    """The first and the last 64 KiB of a file. For a gzip file: the first 64 KiB after decompression, and b""."""
     try:
         with _opened(path) as (file, content):
             head = content.read(FORMAT_SAMPLE_BYTES)
-            if content is not file:
+            is_gzip = content is not file
+            if is_gzip:
                 return head, b""
             file.seek(max(0, path.stat().st_size - FORMAT_SAMPLE_BYTES))
             return head, file.read(FORMAT_SAMPLE_BYTES)
@@ -76,7 +78,7 @@ def sample(path: Path) -> tuple[bytes, bytes]:
 
 
 def first_line(head: bytes, is_data: Callable[[str], object] = bool) -> str:
-    """The first line of data that is neither empty nor a comment; "" if there is none, or if it is not text."""
+    """The first line that is not empty, is not a comment, and passes `is_data`; "" if it is missing or is not text."""
     for line in decode_text(head).split("\n"):
         line = line.strip()
         if line and not line.startswith("#") and is_data(line):
@@ -89,7 +91,7 @@ def read_lines(path: Path, progress: Progress, read_line: Callable[[str], T | No
 
     A ValueError becomes a LayerRefused that shows the line.
     """
-    for number, line in _numbered(path, progress):
+    for number, line in _numbered_lines(path, progress):
         try:
             row = read_line(line)
         except ValueError as error:
@@ -99,15 +101,15 @@ def read_lines(path: Path, progress: Progress, read_line: Callable[[str], T | No
 
 
 def printable(text: str) -> str:
-    """Text of a file for a message: short, and with printable characters only."""
+    """A text from a file, made fit for a message: shortened, and with unprintable characters replaced."""
     short = text.strip()
     if len(short) > _MAX_QUOTED_LENGTH:
         short = short[: _MAX_QUOTED_LENGTH - 1] + "…"
     return "".join(character if character.isprintable() else "�" for character in short)
 
 
-def _numbered(path: Path, progress: Progress) -> Iterator[tuple[int, str]]:
-    """Each line of a file, without its line end, and with its number from 1."""
+def _numbered_lines(path: Path, progress: Progress) -> Iterator[tuple[int, str]]:
+    """Yields the number of each line of a file, counted from 1, and the line without its line end."""
     size = path.stat().st_size
     number = total_length = 0
     with _opened(path) as (file, content):
@@ -138,19 +140,19 @@ def _decoded(line: str) -> str:
 
 @contextmanager
 def _opened(path: Path) -> Iterator[tuple[BufferedReader, BufferedReader[Any]]]:
-    """The file, and a reader for its decompressed content; both are the same for an uncompressed file."""
+    """The raw file, and a reader for its decompressed content. For an uncompressed file, both are the same object."""
     with path.open("rb") as file:
-        packed = file.read(2) == _GZIP_MAGIC
+        is_gzip = file.read(2) == _GZIP_MAGIC
         file.seek(0)
-        if not packed:
+        if not is_gzip:
             yield file, file
             return
-        with GzipFile(fileobj=file) as unpacking, BufferedReader(unpacking) as content:
+        with GzipFile(fileobj=file) as gzip_file, BufferedReader(gzip_file) as content:
             yield file, content
 
 
 def _exceeded_limit(number: int, length: int, total_length: int) -> str:
-    """The limit that a file exceeds with this line, in words; empty if there is none."""
+    """Describes the limit that a file exceeds at this line; empty if the file is still within all limits."""
     if length == MAX_LINE_BYTES:
         return f"a line of {MAX_LINE_BYTES:,} bytes or more"
     if number > MAX_LINES:
@@ -205,12 +207,12 @@ def _is_digits(text: str) -> bool:
 
 
 def parse_masked(address: str, mask: str) -> tuple[int, int, int]:
-    """(bits, first, last) of an IPv4 network with a netmask 255.255.255.0 or a wildcard mask 0.0.0.255."""
+    """(bits, first, last) of an IPv4 network with a netmask (255.255.255.0) or a wildcard mask (0.0.0.255)."""
     bits, first = parse_address(address)
     mask_bits, mask_number = parse_address(mask)
     is_wildcard = mask_number < 1 << 31  # the highest bit is not set
     host_mask = mask_number if is_wildcard else mask_number ^ _V4_LAST
-    has_gaps = host_mask & (host_mask + 1)  # zero only if all set bits are the lowest ones
+    has_gaps = host_mask & (host_mask + 1)  # zero only if the set bits are contiguous and begin at the lowest bit
     if bits != 32 or mask_bits != 32 or has_gaps:
         raise ValueError(f"{mask} is not a valid IPv4 netmask")
     return 32, first & ~host_mask, first | host_mask

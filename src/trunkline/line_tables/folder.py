@@ -1,7 +1,7 @@
 """The folder of stored line tables, called generations, and the file that records which one is in use.
 
 lines/in_use.json     {"current": 7, "previous": 5, …}    0 is the embedded table; replaced atomically
-lines/waiting.json    {"number": 8, "since": 1767225600.0}    chosen, but other nodes use it first
+lines/waiting.json    {"number": 8, "since": 1767225600.0}    a new table that other nodes must use before this one
 lines/7/              table · made.json · NAME.layer …     written before it is used, never changed afterwards
 lines/incoming/…/     files of running jobs, one folder each
 """
@@ -25,12 +25,13 @@ EMBEDDED = 0
 
 @dataclass(frozen=True, slots=True)
 class InUse:
-    """Numbers of generations. `previous` is None if there is no table for a rollback. `kept` are generations that are
-    never deleted automatically, because `in_use.json` was damaged and they may have been in use."""
+    """The content of `in_use.json`: the numbers of the generations that must not be deleted."""
 
     current: int = EMBEDDED
     previous: int | None = None
+    """The generation that a rollback returns to; None if there is none."""
     kept: tuple[int, ...] = ()
+    """Generations that are never deleted automatically, because a file was damaged and they may have been in use."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,10 +77,10 @@ class Folder:
 
     @property
     def in_use_since(self) -> float:
-        """When a table was chosen last, in seconds since the epoch; 0 if none ever was."""
+        """When the current table was chosen, in seconds since the epoch; 0 if no table was ever chosen."""
         try:
             modified = (self.path / "in_use.json").stat().st_mtime
-            return round(modified, 3)  # the time can be set only to a millisecond
+            return round(modified, 3)  # a time that was set with os.utime is exact only to the millisecond
         except OSError:
             return 0.0
 
@@ -89,7 +90,7 @@ class Folder:
 
     @property
     def waiting(self) -> WaitingTable | None:
-        """The waiting table, or None. A damaged file counts as None, because other nodes still have the table."""
+        """The waiting table, or None. If `waiting.json` is damaged it is None too: other nodes still have the table."""
         try:
             return read_json_file(self.path / "waiting.json", _WAITING)
         except (OSError, LineTableUnreadable):
@@ -102,53 +103,53 @@ class Folder:
         else:
             (self.path / "waiting.json").unlink(missing_ok=True)
 
-    def use(self, numbers: InUse) -> None:
+    def use(self, in_use: InUse) -> None:
         """Saves which generations are in use, and deletes the others."""
-        self.save(numbers)
+        self.save(in_use)
         self.delete_unused()
 
-    def save(self, numbers: InUse) -> None:
+    def save(self, in_use: InUse) -> None:
         """Saves which generations are in use, so that this survives a crash; raises OSError."""
-        self._write("in_use", _IN_USE.dump_json(numbers))
+        self._write("in_use", _IN_USE.dump_json(in_use))
 
     def _write(self, name: str, content: bytes) -> None:
         self.path.mkdir(parents=True, exist_ok=True)
-        new = self.path / f"{name}.new"
+        draft = self.path / f"{name}.new"
         try:
-            write_file(new, [content])
-            new.replace(self.path / f"{name}.json")
+            write_file(draft, [content])
+            draft.replace(self.path / f"{name}.json")
         except OSError:
-            new.unlink(missing_ok=True)
+            draft.unlink(missing_ok=True)
             raise
         sync_folder(self.path)
 
     def delete_unused(self) -> None:
         """Deletes unused generations: old, incomplete and refused ones. Does nothing if `in_use.json` is damaged."""
         try:
-            numbers = self.in_use()
+            in_use = self.in_use()
         except LineTableUnreadable:
             return
-        used = {numbers.current, numbers.previous, *numbers.kept}
+        needed_numbers = {in_use.current, in_use.previous, *in_use.kept}
         if waiting := self.waiting:
-            used.add(waiting.number)
-        for number in self._numbers() - used:
+            needed_numbers.add(waiting.number)
+        for number in self._numbers() - needed_numbers:
             shutil.rmtree(self.of(number), ignore_errors=True)
 
     def keeping_all(self, current: int, previous: int | None = None) -> InUse:
-        """A record that uses `current` and keeps all other generations.
+        """An InUse in which `current` is the current generation, and all other generations are `kept`.
 
-        `previous` is listed in `kept` too, so that a later job does not delete it.
+        `previous` is listed in `kept` too, so that it is not deleted when a later job replaces it.
         """
         others = self._numbers() - {current}
         return InUse(current, previous, kept=tuple(sorted(others)))
 
-    def without_deleted(self, numbers: InUse) -> InUse:
-        """The record without the kept generations that an operator has deleted."""
-        remaining = self._numbers().intersection(numbers.kept)
-        return replace(numbers, kept=tuple(sorted(remaining)))
+    def without_deleted(self, in_use: InUse) -> InUse:
+        """A copy of `in_use` whose `kept` lacks the generations that an operator has deleted."""
+        remaining = self._numbers().intersection(in_use.kept)
+        return replace(in_use, kept=tuple(sorted(remaining)))
 
     def newest(self) -> int | None:
-        """The newest generation that was written completely. Other damage is detected only when it is read."""
+        """The newest generation that was written completely; None if there is none. It may be damaged in other ways."""
         for number in sorted(self._numbers(), reverse=True):
             with suppress(LineTableUnreadable):
                 read_info(self.of(number))
@@ -164,6 +165,7 @@ class Folder:
         shutil.rmtree(self.incoming, ignore_errors=True)
 
     def _numbers(self) -> set[int]:
+        """The numbers of all generations in the folder."""
         if not self.path.is_dir():
             return set()
         return {int(entry.name) for entry in self.path.iterdir() if entry.name.isdecimal() and entry.is_dir()}

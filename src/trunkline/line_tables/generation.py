@@ -40,10 +40,10 @@ def read_info(folder: Path) -> TableInfo:
         raise LineTableUnreadable(str(error)) from error
 
 
-def read_json_file(path: Path, shape: TypeAdapter[Parsed]) -> Parsed:
-    """Parses a JSON file; raises LineTableUnreadable if it is damaged, and OSError."""
+def read_json_file(path: Path, adapter: TypeAdapter[Parsed]) -> Parsed:
+    """Parses a JSON file. Raises LineTableUnreadable if it is damaged, and OSError if it cannot be read."""
     try:
-        return shape.validate_json(path.read_bytes())
+        return adapter.validate_json(path.read_bytes())
     except ValidationError as error:
         raise LineTableUnreadable(f"{path}: {error.errors()[0]['msg']}") from error
 
@@ -63,7 +63,10 @@ def read_layers(folder: Path) -> tuple[Layer, ...]:
 
 
 def new_info(act: str, by: str, reason: str, at: float, table: LineTable, layers: Sequence[Layer]) -> TableInfo:
-    """The information about a table that this version has built from these imported layers."""
+    """Describes how this version of trunkline has built a table from these imported `layers`.
+
+    `act` is what was done, such as "import". `by`, `reason` and `at` say who did it, why and when.
+    """
     embedded_version = str(manifest()["version"])
     layer_names = tuple(layer.name for layer in layers)
     return TableInfo(act, by, reason, at, embedded_version, table.version, layer_names)
@@ -72,7 +75,9 @@ def new_info(act: str, by: str, reason: str, at: float, table: LineTable, layers
 def write_generation(
     folder: Path, info: TableInfo, table: LineTable, layers: Sequence[Layer], before: Path | None
 ) -> None:
-    """Writes a complete generation, or nothing. Layers that are equal in the generation `before` become hard links.
+    """Writes a complete generation, or nothing.
+
+    `before` is the folder of an earlier generation. Layers that have the same content there become hard links.
 
     Raises OSError, for example if the disk is full.
     """
@@ -100,11 +105,13 @@ def stack(imported: Sequence[Layer]) -> tuple[Layer, ...]:
     An imported layer with the name of an embedded layer replaces that layer. Other imported layers lie above the
     embedded ones, the newest on top. The layer of special-purpose networks is always the highest.
     """
-    by_name = {layer.name: layer for layer in imported}
-    bottom = [by_name.pop(layer.name, layer) for layer in embedded_layers() if layer.name != SPECIAL]
-    additional = [layer for layer in imported if layer.name in by_name]
+    imported_by_name = {layer.name: layer for layer in imported}
+    embedded_or_replaced = [
+        imported_by_name.pop(layer.name, layer) for layer in embedded_layers() if layer.name != SPECIAL
+    ]
+    additional = [layer for layer in imported if layer.name in imported_by_name]
     special = [layer for layer in embedded_layers() if layer.name == SPECIAL]
-    return (*bottom, *additional, *special)
+    return (*embedded_or_replaced, *additional, *special)
 
 
 def with_layer(imported: Sequence[Layer], layer: Layer) -> tuple[Layer, ...]:
@@ -134,6 +141,7 @@ def sync_folder(folder: Path) -> None:
 
 
 def _link_if_same(old: Path, new: Path, content: Iterable[bytes]) -> bool:
+    """Makes `new` a hard link to `old` if `old` has this content. Returns whether the link was made."""
     try:
         old_content = _mapped(old)
     except (OSError, ValueError):
@@ -165,7 +173,7 @@ def _mapped(path: Path) -> memoryview:
         return memoryview(mmap.mmap(file.fileno(), 0, access=mmap.ACCESS_READ))
 
 
-_FILE_NAMES = re.compile(r"table|made\.json|[^/\0]{1,200}\.layer")
+_GENERATION_FILE_NAME = re.compile(r"table|made\.json|[^/\0]{1,200}\.layer")
 
 
 def pack_table(folder: Path) -> bytes:
@@ -178,12 +186,15 @@ def pack_table(folder: Path) -> bytes:
 
 
 def unpack_table(archive: bytes, folder: Path) -> None:
-    """Writes the files of an archive into a new folder; raises LineTableUnreadable for anything else in it."""
+    """Writes the files of an archive into a new folder.
+
+    Raises LineTableUnreadable if the archive is damaged, or has anything other than the files of a generation.
+    """
     folder.mkdir(parents=True)
     try:
         with tarfile.open(fileobj=io.BytesIO(archive)) as tar:
             for member in tar:
-                is_expected = member.isreg() and _FILE_NAMES.fullmatch(member.name)
+                is_expected = member.isreg() and _GENERATION_FILE_NAME.fullmatch(member.name)
                 content = tar.extractfile(member) if is_expected else None
                 if content is None:
                     raise LineTableUnreadable(f"{member.name!r} is not part of a line table")

@@ -1,4 +1,4 @@
-"""Jobs on the line table: what is requested, how far it is, and the result."""
+"""Jobs on the line table: their requests, their progress and their results."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from trunkline.results.line_table import FileComparison, Progress, State
 Kind = Literal["import", "remove", "compose", "diff", "agreement"]
 
 MAX_FINISHED_JOBS = 20
-"""Finished jobs that stay listed."""
+"""The most finished jobs that stay listed."""
 
 EXIT_NO_RESULT = os.EX_IOERR
 """Exit code of a worker process that could not write its result."""
@@ -28,61 +28,70 @@ EXIT_NO_RESULT = os.EX_IOERR
 
 @dataclass(frozen=True, slots=True)
 class JobRequest:
-    """What to do with the line table.
+    """What to do with the line table. `kind` is one of:
 
-    - `import` adds the layer `name`, read from the file `path`. `file` is the name that the user gave the file, and
-      `sha256` its hash. `format` is detected if it is empty. `line` is the line of a plain list of networks. `only`
-      lists the fields to import; empty means all.
+    - `import` adds the layer `name`, which is read from the file `path`.
     - `remove` removes the layer `name`.
     - `compose` builds the table again from the same layers.
-    - `diff` compares the tables `old` and `new`: embedded, current or previous.
-    - `agreement` compares a file with the current table.
-
-    `dry_run` only reports what would change; `force` accepts a table that the guards refuse. `custom_lines` are the
-    operators' lines, `used_lines` the lines that access domains use: differences are reported for these. `by`, `why`
-    and `at` (seconds since the epoch) are stored with the table. `follows` is the number of the table that the request
-    was made for; None if it does not matter.
+    - `diff` compares the tables `old` and `new`.
+    - `agreement` compares the file `path` with the current table.
     """
 
     kind: Kind
     name: str = ""
     path: str = ""
     file: str = ""
+    """The name that the user gave the file."""
     sha256: str = ""
+    """The hash of the file."""
     format: str = ""
+    """The format of the file. If it is empty, the format is detected."""
     line: str = ""
+    """For a plain list of networks, the line that they belong to."""
     only: tuple[str, ...] = ()
+    """The fields to import. Empty means all fields."""
     dry_run: bool = False
+    """Whether to report what would change, without changing it."""
     force: bool = False
+    """Whether to accept a table that the checks in lines/guards.py refuse."""
     old: str = ""
+    """The first table to compare: "embedded", "current" or "previous"."""
     new: str = ""
+    """The second table to compare, named like `old`."""
     by: str = ""
+    """Who requested the job. It is stored with the table, as are `why` and `at`."""
     why: str = ""
     at: float = 0.0
+    """When the job was requested, in seconds since the epoch."""
     custom_lines: tuple[CustomLine, ...] = ()
+    """The lines that operators have defined."""
     used_lines: tuple[str, ...] = ()
+    """The lines that access domains use. Differences are reported for these lines."""
     follows: int | None = None
+    """The number of the table that must be in use when the job starts; None accepts any table."""
 
 
 @dataclass(frozen=True, slots=True)
 class JobResult:
-    """The result of a job.
-
-    `generation` is the number of the new table, if there is one that may be used. `violations` say why the guards
-    refuse the table; `notices` are only information. `format` is the detected format of the file, and `rows` its
-    number of rows. `error` says why the job could not be done. `waits` is true if other nodes use the table first.
-    """
+    """The result of a job."""
 
     generation: int | None = None
+    """The number of the new table; None if the job made no table that may be used."""
     version: str = ""
     format: str = ""
+    """The detected format of the file."""
     rows: int = 0
+    """The number of rows in the file."""
     violations: tuple[str, ...] = ()
+    """Why the checks in lines/guards.py refuse the table."""
     notices: tuple[str, ...] = ()
+    """Remarks that do not prevent the use of the table."""
     diff: LineTableDiff | None = None
     comparison: FileComparison | None = None
     error: str = ""
+    """Why the job could not be done."""
     waits: bool = False
+    """Whether this node waits with the new table until other nodes use it."""
 
 
 REQUEST_JSON: TypeAdapter[JobRequest] = TypeAdapter(JobRequest)
@@ -93,7 +102,8 @@ RESULT_JSON: TypeAdapter[JobResult] = TypeAdapter(JobResult)
 class Job:
     """A job and its state. Times are seconds since the epoch.
 
-    The state `refused` means that the guards refused the table. With `failed`, `error` has the cause.
+    The state `refused` means that the checks in lines/guards.py refused the table. In the state `failed`, `error` has
+    the cause.
     """
 
     id: str
@@ -113,7 +123,7 @@ class Jobs:
         self._jobs: dict[str, Job] = {}
 
     def start(self, request: JobRequest) -> Job:
-        """Adds a running job, and removes the oldest finished ones above the limit."""
+        """Adds a running job. Removes the oldest finished jobs if the list would otherwise exceed its limit."""
         finished = [job.id for job in self._jobs.values() if job.finished is not None]
         excess = max(0, len(self._jobs) + 1 - MAX_FINISHED_JOBS)
         for job_id in finished[:excess]:
@@ -123,7 +133,7 @@ class Jobs:
         return job
 
     def set_progress(self, job_id: str, progress: Progress) -> None:
-        """Records how far a running job is."""
+        """Records the progress of a running job."""
         self._jobs[job_id] = replace(self._jobs[job_id], progress=progress)
 
     def finish(self, job_id: str, state: State, result: JobResult | None = None, error: str = "") -> None:
@@ -143,7 +153,7 @@ class Jobs:
 
 
 def check_layer_name(name: str) -> str:
-    """Returns the name if a layer may have it; raises ValueError with the reason."""
+    """Returns the name if it is a valid name for a layer. Otherwise raises ValueError with the reason."""
     if not re.fullmatch(r"[A-Za-z0-9_-]{1,40}", name) or not name.strip("-_"):
         raise ValueError("a layer's name consists of letters, digits, - and _, at most 40 of them")
     if name.lower() in ("special", "supernets", "own", "embedded", "current", "previous"):

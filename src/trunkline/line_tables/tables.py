@@ -30,10 +30,13 @@ from trunkline.results.line_table import Progress, TableInfo
 from trunkline.runtime.logs import log
 
 JOB_TIMEOUT = 3600.0
-"""Seconds. A file of five million rows takes a few minutes."""
+"""Seconds after which a job is stopped. A file of five million rows takes only a few minutes."""
 
 WORKER = (sys.executable, "-m", "trunkline.line_tables.worker")
 """The command of the process that runs a job."""
+
+MAX_STDERR_LENGTH = 2000
+"""The number of characters at the end of a worker's standard error that are used to explain its failure."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,8 +56,8 @@ class LoadedTable:
 class LineTables:
     """The current line table and the jobs on it. Only one job runs at a time.
 
-    `waiting` is a chosen table that is not in use yet, because other nodes have to try it first. `built_in` returns the
-    embedded table.
+    `waiting` is a table that was chosen but is not in use yet, because other nodes have to try it first. `built_in` is
+    a function that returns the embedded table.
     """
 
     def __init__(self, path: Path, built_in: Callable[[], LineTable] = read_embedded) -> None:
@@ -107,11 +110,11 @@ class LineTables:
             await asyncio.to_thread((job_folder / "request.json").write_bytes, REQUEST_JSON.dump_json(request))
         except OSError as error:
             raise LayerRefused(f"the node cannot save the table: {error}") from error
-        code, stderr = await _run_worker(self._folder.path, job_folder, on_progress)
+        exit_code, stderr = await _run_worker(self._folder.path, job_folder, on_progress)
         try:
             result = RESULT_JSON.validate_json((job_folder / "result.json").read_bytes())
         except FileNotFoundError:
-            raise LayerRefused(request.file, _failure(code, stderr)) from None
+            raise LayerRefused(request.file, _failure(exit_code, stderr)) from None
         if result.error:
             raise LayerRefused(result.error)
         return result
@@ -123,16 +126,18 @@ class LineTables:
     def use(self, chosen: LoadedTable) -> None:
         """Makes `chosen` the current table, on disk too. The table that was current becomes the previous table."""
         still_kept = tuple(number for number in self._in_use.kept if number != chosen.number)
-        numbers = InUse(chosen.number, self.current.number, still_kept)
-        self._folder.use(numbers)
-        self._in_use = numbers
+        in_use = InUse(current=chosen.number, previous=self.current.number, kept=still_kept)
+        self._folder.use(in_use)
+        self._in_use = in_use
         self.current = chosen
-        self._since = self._folder.in_use_since  # set after `current`, because readers read the time before the table
+        # Other threads read the time first and then `current`. Setting the time last ensures that they never combine
+        # the new time with the old table.
+        self._since = self._folder.in_use_since
         self._save_waiting(None)
 
     @property
     def in_use_since(self) -> float:
-        """When the current table was chosen, in seconds since the epoch; 0 if none ever was."""
+        """When the current table was chosen, in seconds since the epoch; 0 if no table was ever chosen."""
         return self._since
 
     @in_use_since.setter
@@ -142,18 +147,19 @@ class LineTables:
 
     @property
     def chosen_since(self) -> float:
-        """When a table was chosen last, whether it is in use or waits."""
+        """When the most recent table was chosen: the waiting table if there is one, otherwise the current table."""
         return self.waiting.since if self.waiting else self._since
 
     def set_waiting(self, chosen: LoadedTable, since: float) -> None:
-        """Keeps a table until other nodes use it. It replaces a table that is already waiting."""
+        """Stores a table as waiting, until other nodes use it. It replaces a table that is already waiting."""
         self._save_waiting(WaitingTable(chosen.number, since))
         self._folder.delete_unused()
 
     def discard_waiting(self) -> None:
         """Chooses the current table again, so that neither this node nor others use the waiting one."""
         now = round(time.time(), 3)
-        since = max(now, self.chosen_since + 0.001)  # between nodes, the latest choice counts
+        # Nodes adopt the most recent choice, so this choice must be later than that of the waiting table.
+        since = max(now, self.chosen_since + 0.001)
         self._save_in_use()
         self.in_use_since = since
         self._save_waiting(None)
@@ -165,7 +171,7 @@ class LineTables:
             self.waiting = table
 
     def export_chosen(self) -> bytes:
-        """The table chosen last, for another node; empty for the embedded one, which every node has."""
+        """The most recently chosen table as an archive for another node. Empty means the embedded table."""
         number = self.waiting.number if self.waiting else self.current.number
         return b"" if number == EMBEDDED else pack_table(self._folder.of(number))
 
@@ -179,13 +185,13 @@ class LineTables:
         return self._load(number)
 
     def begin_with_provinces(self) -> None:
-        """Adds the embedded layer of provinces to a new installation. In existing ones the operator decides."""
+        """Adds the embedded layer of provinces. Only for a new installation: otherwise the operator decides that."""
         number = self._folder.next_number()
         table = with_provinces()
         layers = (provinces(),)
-        info = new_info("first start", "trunkline", "", time.time(), table, layers)
+        info = new_info(act="first start", by="trunkline", reason="", at=time.time(), table=table, layers=layers)
         try:
-            write_generation(self._folder.of(number), info, table, layers, None)
+            write_generation(self._folder.of(number), info, table, layers, before=None)
             self.use(self._load(number))
         except OSError as error:
             log.warning(f"provinces are not known yet: {error}; `trunkline lines rebuild` adds them")
@@ -195,13 +201,13 @@ class LineTables:
         self._folder.delete_unused()
 
     def _save_in_use(self) -> None:
-        """Writes which table is in use before a worker reads it: the file may be missing or damaged."""
+        """Writes `in_use.json` again. It may be missing or damaged, and a worker is about to read it."""
         self._folder.save(self._in_use)
         self._folder.in_use_since = self._since
 
     def _load(self, number: int) -> LoadedTable:
         if number == EMBEDDED:
-            return LoadedTable(EMBEDDED, self._built_in(), None)
+            return LoadedTable(EMBEDDED, self._built_in(), info=None)
         folder = self._folder.of(number)
         return LoadedTable(number, read_table(folder), read_info(folder))
 
@@ -211,19 +217,19 @@ class LineTables:
         An older table gives some clients the answer of another line, which is better than no answer. After such a
         fallback, no table is deleted.
         """
-        for numbers in self._candidates():
+        for in_use in self._candidates():
             try:
-                loaded = self._load(numbers.current)
+                loaded = self._load(in_use.current)
             except LineTableUnreadable as error:
                 log.error(f"the line table cannot be read: {error}; an older one is used")
                 continue
             _warn_if_outdated(loaded)
-            self._warn_of_kept(numbers)
-            return loaded, numbers
+            self._warn_of_kept(in_use)
+            return loaded, in_use
         raise AssertionError("the built-in table can be read")
 
     def _candidates(self) -> Iterator[InUse]:
-        """The choices of a table to try at the start, the best first."""
+        """The tables to try when the node starts, in order: the recorded one, the previous one, the embedded one."""
         try:
             recorded = self._folder.without_deleted(self._folder.in_use())
         except LineTableUnreadable as error:
@@ -235,8 +241,8 @@ class LineTables:
         yield self._folder.keeping_all(recorded.previous or EMBEDDED)
         yield self._folder.keeping_all(EMBEDDED)
 
-    def _warn_of_kept(self, numbers: InUse) -> None:
-        leftovers = [number for number in numbers.kept if number != numbers.previous]
+    def _warn_of_kept(self, in_use: InUse) -> None:
+        leftovers = [number for number in in_use.kept if number != in_use.previous]
         if leftovers:
             folders = ", ".join(str(self._folder.of(number)) for number in leftovers)
             log.warning(f"line tables kept after a damaged file: {folders}; delete those that you do not need")
@@ -262,7 +268,7 @@ async def _run_worker(folder: Path, job_folder: Path, on_progress: Callable[[Pro
             async with asyncio.timeout(JOB_TIMEOUT):
                 async for line in process.stdout:
                     on_progress(Progress(**json.loads(line)))
-                code = await process.wait()
+                exit_code = await process.wait()
         except TimeoutError:
             raise LayerRefused(f"stopped, because it took more than {JOB_TIMEOUT / 60:g} minutes") from None
         finally:
@@ -270,15 +276,16 @@ async def _run_worker(folder: Path, job_folder: Path, on_progress: Callable[[Pro
                 process.kill()
                 await process.wait()
     stderr_text = (job_folder / "stderr").read_text("utf-8", "replace")
-    return code, stderr_text[-2000:]
+    return exit_code, stderr_text[-MAX_STDERR_LENGTH:]
 
 
-def _failure(code: int, stderr: str) -> str:
+def _failure(exit_code: int, stderr: str) -> str:
     """Why a worker process ended without a result."""
-    if code == EXIT_NO_RESULT:
+    if exit_code == EXIT_NO_RESULT:
         return "the result cannot be written: the disk is full or broken"
     lines = stderr.strip().splitlines()
-    detail = lines[-1] if lines else f"exit code {code}"
-    if "MemoryError" in stderr or code < 0:
+    detail = lines[-1] if lines else f"exit code {exit_code}"
+    was_killed_by_signal = exit_code < 0
+    if "MemoryError" in stderr or was_killed_by_signal:
         return f"the process that read it ended ({detail}): it needed too much memory, or was killed"
     return f"internal error: {detail}"

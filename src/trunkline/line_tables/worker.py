@@ -5,8 +5,8 @@
 It reads `request.json` in JOB_FOLDER and writes `result.json` at the end. On standard output it writes a line of JSON
 for each step: {"step": text, "done": number, "of": number}.
 
-Imported files may come from anywhere. A file that needs too much memory ends this process and not the node. The process
-also ends when its standard input is closed, so it does not outlive the node.
+Imported files may come from anywhere, so they are read in a separate process: a file that needs too much memory ends
+this process and not the node. The process also ends when its standard input is closed, so it does not outlive the node.
 """
 
 from __future__ import annotations
@@ -43,21 +43,21 @@ from trunkline.lines.table_diff import LineTableDiff, diff_tables, limited_to
 EMBEDDED_NAMES = COUNTRY, ASN, SUPERNETS, SPECIAL
 
 EARLIEST_FILE_DATE = 946_684_800.0
-"""The start of the year 2000, in seconds since the epoch. An earlier date in a file is read as a mistake."""
+"""The start of the year 2000, in seconds since the epoch. If a file gives an earlier date, that date is ignored."""
 
 MAX_MEMORY = 2 << 30
-"""Bytes of address space of this process."""
+"""The limit for the address space of this process, in bytes."""
 
 
 def main() -> None:
     """Runs the job. Errors in the request or its file are reported in `result.json`."""
-    _end_with_the_node()
+    _exit_when_node_exits()
     resource.setrlimit(resource.RLIMIT_AS, (MAX_MEMORY, MAX_MEMORY))
-    os.nice(10)  # health checks of the node go first
+    os.nice(10)  # the health checks of the node have priority
     folder = Folder(Path(sys.argv[1]))
     job_folder = Path(sys.argv[2])
     request = REQUEST_JSON.validate_json((job_folder / "request.json").read_bytes())
-    result = _run_or_explain(request, folder, job_folder)
+    result = _run_catching_errors(request, folder, job_folder)
     try:
         (job_folder / "result.new").write_bytes(RESULT_JSON.dump_json(result))
         (job_folder / "result.new").replace(job_folder / "result.json")
@@ -65,7 +65,7 @@ def main() -> None:
         raise SystemExit(EXIT_NO_RESULT) from None
 
 
-def _run_or_explain(request: JobRequest, folder: Folder, job_folder: Path) -> JobResult:
+def _run_catching_errors(request: JobRequest, folder: Folder, job_folder: Path) -> JobResult:
     try:
         return run(request, folder, job_folder)
     except LineTableUnreadable as error:
@@ -79,15 +79,15 @@ def _run_or_explain(request: JobRequest, folder: Folder, job_folder: Path) -> Jo
         return JobResult(error=f"{request.file}: this needs more than {MAX_MEMORY >> 30} GiB of memory")
 
 
-def _end_with_the_node() -> None:
-    """Makes SIGIO end this process when the node ends and so closes standard input.
+def _exit_when_node_exits() -> None:
+    """Makes this process end with its node. When the node exits, standard input is closed, and SIGIO ends the worker.
 
     A worker must not outlive its node, because the next node writes to the same folder.
     """
     fcntl(sys.stdin, F_SETOWN, os.getpid())
     fcntl(sys.stdin, F_SETFL, fcntl(sys.stdin, F_GETFL) | os.O_ASYNC)
-    closed, _, _ = select([sys.stdin], [], [], 0)
-    if closed:
+    readable, _, _ = select([sys.stdin], [], [], 0)
+    if readable:  # the node never writes to this pipe, so it was closed before the signal was set up
         raise SystemExit(EXIT_NO_RESULT)
 
 
@@ -100,35 +100,35 @@ def run(request: JobRequest, folder: Folder, job_folder: Path) -> JobResult:
         return JobResult(version=new.version, diff=diff)
     imported = _imported_layers(folder)
     if request.kind == "agreement":
-        layer, format_name, rows = _read_layer(request, ImportOptions(line=request.line))
+        layer, format_name, row_count = _read_layer(request, ImportOptions(line=request.line))
         _report("comparing")
         comparison = compare_layer(generation.stack(imported), layer)
-        return JobResult(format=format_name, rows=rows, comparison=comparison)
+        return JobResult(format=format_name, rows=row_count, comparison=comparison)
     if request.kind == "import":
         options = ImportOptions(line=request.line)
-        layer, format_name, rows = _read_layer(request, options)
+        layer, format_name, row_count = _read_layer(request, options)
         result = _build_table(request, folder, generation.with_layer(imported, layer))
-        return replace(result, format=format_name, rows=rows, notices=(*options.notices, *result.notices))
+        return replace(result, format=format_name, rows=row_count, notices=(*options.notices, *result.notices))
     if request.kind == "remove":
         return _build_table(request, folder, generation.without_layer(imported, request.name))
     return _build_table(request, folder, _with_newest_provinces(imported))
 
 
 def _with_newest_provinces(imported: tuple[Layer, ...]) -> tuple[Layer, ...]:
-    """Adds the embedded provinces below all imported layers, or replaces older ones from the same source."""
-    new = provinces()
+    """Adds the embedded layer of provinces below all imported layers, or replaces an older version of that layer."""
+    newest = provinces()
     existing = next((layer for layer in imported if layer.name == PROVINCE), None)
     if existing is None:
-        return (new, *imported)
-    is_older = existing.source.format == new.source.format and existing.source.date < new.source.date
-    return generation.with_layer(imported, new) if is_older else imported
+        return (newest, *imported)
+    is_older = existing.source.format == newest.source.format and existing.source.date < newest.source.date
+    return generation.with_layer(imported, newest) if is_older else imported
 
 
 def _build_table(request: JobRequest, folder: Folder, imported: Sequence[Layer]) -> JobResult:
     """Builds the table with these imported layers, and compares it with the current one.
 
-    The guards let an additional layer change small carriers, because databases disagree about them. They do not allow
-    this for a layer that replaces an embedded layer.
+    A newly imported layer may take many addresses from small carriers, because databases disagree about them. This
+    is not allowed for a layer that replaces an embedded layer, or for any other kind of job.
     """
     _report("composing")
     layers = generation.stack(imported)
@@ -136,16 +136,16 @@ def _build_table(request: JobRequest, folder: Folder, imported: Sequence[Layer])
     table = compose(layers, version, embedded_base())
     _report("comparing")
     current = _named_table("current", folder)
-    diff = diff_tables(
-        apply_custom_lines(current, request.custom_lines), apply_custom_lines(table, request.custom_lines)
-    )
-    without_custom = diff_tables(current, table) if request.custom_lines else diff
+    current_with_custom = apply_custom_lines(current, request.custom_lines)
+    new_with_custom = apply_custom_lines(table, request.custom_lines)
+    diff = diff_tables(current_with_custom, new_with_custom)
+    diff_without_custom = diff_tables(current, table) if request.custom_lines else diff
     is_additional = request.kind == "import" and request.name not in EMBEDDED_NAMES
-    large = LARGE_CARRIER_SHARE if is_additional else 0.0
+    large_share = LARGE_CARRIER_SHARE if is_additional else 0.0  # with 0, every carrier counts as large
     result = JobResult(
         version=version,
-        violations=violations(without_custom, _newly_wrong(current, table), large=large),
-        notices=notices(without_custom, large=large),
+        violations=violations(diff_without_custom, _newly_wrong(current, table), large=large_share),
+        notices=notices(diff_without_custom, large=large_share),
         diff=_limit_to_used_lines(request, diff),
     )
     is_refused = result.violations and not request.force
@@ -161,7 +161,10 @@ def _build_table(request: JobRequest, folder: Folder, imported: Sequence[Layer])
 
 
 def _is_unchanged(table: LineTable, imported: Sequence[Layer], current: LineTable, folder: Folder) -> bool:
-    """Whether the new table equals the current one. Importing a file twice must not replace the rollback table."""
+    """Whether the new table equals the current table.
+
+    Such a table is not written. Otherwise importing a file twice would lose the table that a rollback returns to.
+    """
     if separate_private(table) != current or tuple(imported) != _imported_layers(folder):
         return False
     number = folder.in_use().current
@@ -203,7 +206,7 @@ def _read_layer(request: JobRequest, options: ImportOptions) -> tuple[Layer, str
     if is_province:
         rows = rows_of_provinces(rows, embedded())
     layer = build_layer(request.name, rows)
-    date = _date(format_.built_at(path), request.at)  # only now is the file known to be valid
+    date = _date(format_.built_at(path), request.at)  # after reading the rows, which has shown that the file is valid
     layer = replace(layer, source=Source(format_.name, request.file, request.sha256, date))
     if request.only:
         layer = keep_fields(layer, request.only)
@@ -238,6 +241,7 @@ def _named_table(name: str, folder: Folder) -> LineTable:
 
 
 def _report(step: str, done: int = 0, of: int = 0) -> None:
+    """Sends the progress of the job to the node: in this step, `done` units out of `of` are finished."""
     print(json.dumps({"step": step, "done": done, "of": of}), flush=True)
 
 

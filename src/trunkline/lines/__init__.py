@@ -1,12 +1,12 @@
 """Lines: classes of clients by carrier, region, cloud vendor or search engine, and the table that finds them.
 
 catalogue        all built-in lines: codes, names, parents, categories
-layer            one data source: its facts about all networks
-compose          combines layers to a line table, and converts facts to lines
-custom_lines     adds lines of operators to a table, by network or AS number
-table            address → class of clients and its lines; custom lines take precedence
+layer            what one data source says about all networks: their carrier, province, country and so on ("facts")
+compose          combines layers into a line table, and converts facts to lines
+custom_lines     adds the lines that operators define, by network or AS number, to a table
+table            finds the lines of an address, and its class: a number shared by addresses with the same lines
 splice           inserts the networks of custom lines into the ranges of a table
-embedded         the layers, curated lists and table of the package
+embedded         the layers, curated lists and table that are shipped in the package
 known_resolvers  resolvers whose carrier is publicly known, for testing a table
 table_diff       differences between two tables
 coverage         how many addresses each line has

@@ -8,7 +8,8 @@
     ├── search ──── google
     └── aliyun ──── aliyun_r_cn-beijing
 
-`data/lines.csv` lists the lines whose codes follow no pattern. The others are derived from provinces and countries.
+`data/lines.csv` lists the lines whose codes follow no pattern. The other lines are generated from the lists of
+provinces and countries.
 """
 
 from __future__ import annotations
@@ -25,7 +26,7 @@ from trunkline.documents.line_names import code_of_line
 
 
 class Category(IntEnum):
-    """The category of a line. If several lines match, the smallest number takes precedence."""
+    """The category of a line. If a client matches several lines, the category with the smallest number wins."""
 
     CUSTOM = 0
     SEARCH = 1
@@ -37,12 +38,15 @@ class Category(IntEnum):
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """A class of clients. `parent` is the code of the next wider line; only `default` has none."""
+    """A set of client networks, such as those of one carrier in one province."""
 
     code: str
     name: str
+    """The English name."""
     zh: str
+    """The Chinese name."""
     parent: str | None
+    """The code of the next wider line. Only `default` has none."""
     category: Category
 
 
@@ -61,12 +65,13 @@ AREAS = MappingProxyType(
 )
 """Areas of mainland China: code → English and Chinese name."""
 
-WITH_AREAS = ("telecom", "unicom", "mobile", "region")
-"""The middle parts of codes such as cn_telecom_huanan, for lines that are divided into areas and then provinces."""
-WITH_PROVINCES = ("edu", "drpeng", "btvn")
+CARRIERS_WITH_AREAS = ("telecom", "unicom", "mobile", "region")
+"""The carriers whose lines are divided into areas and then provinces, as in cn_telecom_huanan. The entry "region"
+stands for mainland China regardless of the carrier, as in cn_region_huanan."""
+CARRIERS_WITH_PROVINCES = ("edu", "drpeng", "btvn")
 """The carriers whose lines are divided directly into provinces."""
 ALIASES = MappingProxyType({"cn_region_shannxi": "cn_region_shaanxi"})
-"""Misspelled codes that were published, and are still accepted."""
+"""Misspelled codes that were published and are still accepted, each with its correct code."""
 
 
 @cache
@@ -76,9 +81,9 @@ def catalogue() -> Mapping[str, Line]:
     for row in read_rows("lines.csv"):
         category = Category[row["category"].upper()]
         lines[row["code"]] = Line(row["code"], row["name"], row["zh"], row["parent"] or None, category)
-    for stem in (*WITH_AREAS, *WITH_PROVINCES):
-        root = lines["internal" if stem == "region" else stem]
-        lines |= {line.code: line for line in _subdivide(root, stem)}
+    for carrier in (*CARRIERS_WITH_AREAS, *CARRIERS_WITH_PROVINCES):
+        root = lines["internal" if carrier == "region" else carrier]
+        lines |= {line.code: line for line in _subdivide(root, carrier)}
     for row in read_rows("continents.csv"):
         code = country_line(row["iso"])
         lines[code] = Line(code, row["name"], row["zh"], row["continent"], Category.REGION)
@@ -91,7 +96,7 @@ def find_line(code: str) -> Line | None:
 
 
 def canonical(code: str) -> str:
-    """The code for an alias or name; other codes are returned unchanged."""
+    """The code of the line that has this alias or name. Any other text is returned unchanged."""
     return ALIASES.get(code) or code_of_line(code)
 
 
@@ -113,11 +118,11 @@ def ancestors(code: str) -> tuple[str, ...]:
 
 def chain(*narrowest: str) -> tuple[str, ...]:
     """The given lines and their ancestors in order of precedence, with `default` at the end."""
-    widened: list[str] = []
+    with_ancestors: list[str] = []
     for code in narrowest:
-        widened.append(canonical(code))
-        widened.extend(ancestors(code))
-    distinct = [line for line in dict.fromkeys(widened) if line != DEFAULT]
+        with_ancestors.append(canonical(code))
+        with_ancestors.extend(ancestors(code))
+    distinct = [line for line in dict.fromkeys(with_ancestors) if line != DEFAULT]
     return (*distinct, DEFAULT)
 
 
@@ -142,18 +147,19 @@ def read_rows(name: str, package: str = "trunkline.lines") -> Iterator[dict[str,
     return DictReader(text.splitlines())
 
 
-def _subdivide(root: Line, stem: str) -> Iterator[Line]:
-    """The lines of areas and provinces below a carrier, or below mainland China."""
-    with_areas = stem in WITH_AREAS
-    if with_areas:
+def _subdivide(root: Line, carrier: str) -> Iterator[Line]:
+    """The lines of areas and provinces below `root`, which is the line of a carrier or of mainland China."""
+    has_areas = carrier in CARRIERS_WITH_AREAS
+    if has_areas:
         for area, (name, zh) in AREAS.items():
-            yield _subline(root, f"cn_{stem}_{area}", root.code, name, zh)
+            yield _subline(root, f"cn_{carrier}_{area}", root.code, name, zh)
     for row in read_rows("provinces.csv"):
-        parent = f"cn_{stem}_{row['area']}" if with_areas else root.code
-        yield _subline(root, f"cn_{stem}_{row['code']}", parent, row["name"], row["zh"])
+        parent = f"cn_{carrier}_{row['area']}" if has_areas else root.code
+        yield _subline(root, f"cn_{carrier}_{row['code']}", parent, row["name"], row["zh"])
 
 
 def _subline(root: Line, code: str, parent: str, name: str, zh: str) -> Line:
+    """A line below `root`. Below a carrier, its names begin with the names of the carrier."""
     if root.category is Category.REGION:
         return Line(code, name, zh, parent, root.category)
     return Line(code, f"{root.name}, {name}", f"{root.zh}{zh}", parent, root.category)

@@ -1,13 +1,13 @@
-"""Combines layers to a line table, which has the lines (carrier, region, cloud …) of each IP address.
+"""Combines layers into a line table, which has the lines (carrier, region, cloud …) of each IP address.
 
-A layer has the facts of one source about networks, such as their carrier and province. For each field of the facts, the
-highest layer that has a value decides:
+A layer has what one source says about networks: their "facts", such as carrier and province. For each field of the
+facts, the highest layer that has a value decides. The layers are, from the highest to the lowest:
 
-    special     private, local and reserved addresses: no facts
+    special     private, local and reserved addresses: this layer removes all facts about them
     imported    files of the operator, the newest on top
     supernets   address blocks of carriers: used where lower layers have no carrier or province
     asn         the network that announces the address
-    country     the country in which it is registered
+    country     the country in which the address is registered
 
 Custom lines take precedence over all layers. They are added when the table is used (`LineTable.with_custom_lines`).
 """
@@ -23,7 +23,7 @@ from itertools import compress
 from operator import is_, ne
 
 from trunkline.errors import LayerRefused
-from trunkline.lines.catalogue import WITH_AREAS, WITH_PROVINCES, chain, country_line, province_code
+from trunkline.lines.catalogue import CARRIERS_WITH_AREAS, CARRIERS_WITH_PROVINCES, chain, country_line, province_code
 from trunkline.lines.layer import LINE_FIELDS, NO_CARRIER, NO_FACTS, OVERSEAS, Facts, Layer, LayerRange
 from trunkline.lines.networks import IPAddress
 from trunkline.lines.ranges import ClientClasses, Labels, Ranges, ranges_of
@@ -36,19 +36,18 @@ ASN = "asn"
 COUNTRY = "country"
 
 FactRanges = tuple[Sequence[int], "array[int]"]
-"""The ranges of one address family: first addresses, and an index into a list of facts for each."""
+"""The ranges of one address family, as two columns: the first address of each range, and the index of its facts."""
 
 
 @dataclass(frozen=True, slots=True)
 class BaseTable:
-    """The lowest layers, already combined, so that others can be added on top.
-
-    `halves` has the IPv4 ranges and the IPv6 ranges. `facts` has the facts that these ranges refer to.
-    """
+    """The lowest layers, already combined, so that other layers can be added on top without repeating that work."""
 
     layers: tuple[Layer, ...]
     halves: tuple[FactRanges, FactRanges]
+    """The IPv4 ranges and the IPv6 ranges."""
     facts: tuple[Facts, ...]
+    """The facts that the indexes in `halves` refer to."""
 
     @classmethod
     def of(cls, layers: Sequence[Layer], below: BaseTable | None = None) -> BaseTable:
@@ -56,8 +55,8 @@ class BaseTable:
         below = below or EMPTY
         fact_indexes = {facts: index for index, facts in enumerate(below.facts)}
         below_v4, below_v6 = below.halves
-        v4 = _overlay_all(layers, 0, below_v4, fact_indexes)
-        v6 = _overlay_all(layers, 1, below_v6, fact_indexes)
+        v4 = _overlay_all(layers, half=0, below=below_v4, fact_indexes=fact_indexes)
+        v6 = _overlay_all(layers, half=1, below=below_v6, fact_indexes=fact_indexes)
         return cls((*below.layers, *layers), (v4, v6), tuple(fact_indexes))
 
     def is_below(self, layers: Sequence[Layer]) -> bool:
@@ -65,13 +64,13 @@ class BaseTable:
         return len(layers) >= len(self.layers) and all(map(is_, self.layers, layers))
 
 
-EMPTY = BaseTable((), (([0], array("I", (0,))), ([0], array("I", (0,)))), (NO_FACTS,))
-"""A base without layers."""
+EMPTY = BaseTable(layers=(), halves=(([0], array("I", (0,))), ([0], array("I", (0,)))), facts=(NO_FACTS,))
+"""A base without layers. Each address family is one range that begins at address 0 and has the facts at index 0."""
 
 
 @dataclass(frozen=True, slots=True)
 class LayerMatch:
-    """The facts of one layer for an address, and the fields for which this layer decides."""
+    """What one layer says about an address. `fields` are the fields whose final value comes from this layer."""
 
     layer: str
     entry: LayerRange
@@ -79,7 +78,7 @@ class LayerMatch:
 
 
 def combine_facts(name: str, above: Facts, below: Facts) -> Facts:
-    """The facts of an address: the facts `above`, from the layer `name`, on top of the facts from lower layers."""
+    """Combines the facts `above`, from the layer called `name`, with the facts `below`, from the lower layers."""
     if name == SPECIAL:
         return below if above == NO_FACTS else NO_FACTS
     if name == SUPERNETS:
@@ -91,7 +90,8 @@ def combine_facts(name: str, above: Facts, below: Facts) -> Facts:
 def compose(layers: Sequence[Layer], version: str, base: BaseTable = EMPTY) -> LineTable:
     """The line table of these layers, the lowest first. `base` saves time if it already combines the lowest layers.
 
-    Networks with the same lines form a class. Raises LayerRefused for more than CLASS_LIMIT classes.
+    Networks with the same lines get the same number, called their class. Raises LayerRefused if more than CLASS_LIMIT
+    classes are needed.
     """
     below = base if base.is_below(layers) else EMPTY
     combined = BaseTable.of(layers[len(below.layers) :], below)
@@ -106,7 +106,7 @@ def compose(layers: Sequence[Layer], version: str, base: BaseTable = EMPTY) -> L
     halves = []
     for bits, (starts, fact_indexes) in zip((32, 128), combined.halves, strict=True):
         classes = array("H", map(class_of_facts.__getitem__, fact_indexes))
-        halves.append(_joined(bits, starts, classes))
+        halves.append(_join_equal_neighbours(bits, starts, classes))
     v4, v6 = halves
     client_classes = ClientClasses(len(class_by_lines), v4, v6)
     sources = {layer.name: layer.source for layer in layers}
@@ -117,7 +117,7 @@ def merge_layers(layers: Sequence[Layer]) -> Layer:
     """Combines these layers, the lowest first, into one layer without `evidence`."""
     combined = BaseTable.of(layers)
     v4, v6 = combined.halves
-    return Layer("", combined.facts, ranges_of(32, *v4), ranges_of(128, *v6))
+    return Layer(name="", facts=combined.facts, v4=ranges_of(32, *v4), v6=ranges_of(128, *v6))
 
 
 def explain_layers(layers: Sequence[Layer], address: IPAddress) -> tuple[tuple[LayerMatch, ...], Facts]:
@@ -130,21 +130,24 @@ def explain_layers(layers: Sequence[Layer], address: IPAddress) -> tuple[tuple[L
         combined = combine_facts(name, entry.facts, below)
         for field in LINE_FIELDS:
             value = getattr(combined, field)
-            changes = value != getattr(below, field)
-            confirms = value == getattr(entry.facts, field) and name != SUPERNETS
-            if changes or confirms:
+            changes_value = value != getattr(below, field)
+            confirms_value = value == getattr(entry.facts, field) and name != SUPERNETS
+            if changes_value or confirms_value:
                 decided_by[field] = name
-    filled = [field for field in LINE_FIELDS if getattr(combined, field)]
+    known_fields = [field for field in LINE_FIELDS if getattr(combined, field)]
     matches = []
     for name, entry in reversed(entries):
         if entry.facts != NO_FACTS:
-            decided = tuple(field for field in filled if decided_by[field] == name)
-            matches.append(LayerMatch(name, entry, decided))
+            decided_fields = tuple(field for field in known_fields if decided_by[field] == name)
+            matches.append(LayerMatch(name, entry, decided_fields))
     return tuple(matches), combined
 
 
 def _add_supernet(supernet: Facts, below: Facts) -> Facts:
-    """Adds the facts of a supernet. Registry data has AU where APNIC knows no country; the supernet corrects that."""
+    """Adds the facts of a supernet where the lower layers have none.
+
+    The country AU counts as unknown too, because APNIC's registry data has AU where it knows no country.
+    """
     if not supernet.carrier:
         return below
     carrier = supernet.carrier if below.carrier in ("", NO_CARRIER) else below.carrier
@@ -161,23 +164,26 @@ def _overlay_all(layers: Sequence[Layer], half: int, below: FactRanges, fact_ind
     facts = [*fact_indexes]
     for layer in layers:
 
-        def combined(above: int, below: int, layer: Layer = layer) -> int:
-            combined_facts = combine_facts(layer.name, layer.facts[above], facts[below])
-            number = fact_indexes.setdefault(combined_facts, len(fact_indexes))
-            if number == len(facts):
+        def combined_index(above_index: int, below_index: int, layer: Layer = layer) -> int:
+            combined_facts = combine_facts(layer.name, layer.facts[above_index], facts[below_index])
+            index = fact_indexes.setdefault(combined_facts, len(fact_indexes))
+            if index == len(facts):
                 facts.append(combined_facts)
-            return number
+            return index
 
-        result = _overlay(_without_asns(layer, half), result, combined)
+        result = _overlay(_without_asns(layer, half), result, combined_index)
     return result
 
 
-def _overlay(above: Ranges, below: FactRanges, combined: Callable[[int, int], int]) -> FactRanges:
-    """Divides the address space wherever a range of `above` or `below` begins. `combined` returns the index of the
-    facts for each part. Where `above` has no facts, the ranges of `below` are copied in one step."""
+def _overlay(above: Ranges, below: FactRanges, combined_index: Callable[[int, int], int]) -> FactRanges:
+    """Puts the ranges `above` on top of the ranges `below`. The result has a range wherever either begins one.
+
+    `combined_index` takes the index of the facts above and of the facts below, and returns the index of their
+    combination. Where `above` has no facts, the ranges of `below` are copied in one step.
+    """
     below_starts, below_classes = below
-    if len(below_classes) == 1:
-        numbers = {number: combined(number, below_classes[0]) for number in sorted(set(above.classes))}
+    if len(below_classes) == 1:  # `below` is a single range, so the result has the same boundaries as `above`
+        numbers = {number: combined_index(number, below_classes[0]) for number in sorted(set(above.classes))}
         return above.numbers(), array("I", map(numbers.__getitem__, above.classes))
     starts: list[int] = []
     classes = array("I")
@@ -186,21 +192,21 @@ def _overlay(above: Ranges, below: FactRanges, combined: Callable[[int, int], in
     begin = 0  # the lower range in which the current upper range begins
     below_count = len(below_classes)
     for index, first in enumerate(above_starts):
-        after = above_starts[index + 1] if index + 1 < len(above_starts) else 1 << above.bits
-        end = bisect_left(below_starts, after, begin, below_count)
+        next_first = above_starts[index + 1] if index + 1 < len(above_starts) else 1 << above.bits
+        end = bisect_left(below_starts, next_first, begin, below_count)
         above_class = above.classes[index]
-        part = below_classes[begin:end]
+        part_classes = below_classes[begin:end]
         if above_class:
             renumbered = renumbered_by_above_class.setdefault(above_class, {})
-            distinct = part if len(part) < 4 else set(part)  # a set only pays for longer parts
+            distinct = part_classes if len(part_classes) < 4 else set(part_classes)  # building a tiny set saves no time
             for below_class in distinct:
                 if below_class not in renumbered:
-                    renumbered[below_class] = combined(above_class, below_class)
-            part = array("I", map(renumbered.__getitem__, part))
+                    renumbered[below_class] = combined_index(above_class, below_class)
+            part_classes = array("I", map(renumbered.__getitem__, part_classes))
         starts.append(first)
         starts += below_starts[begin + 1 : end]
-        classes += part
-        both_end_here = end < below_count and below_starts[end] == after
+        classes += part_classes
+        both_end_here = end < below_count and below_starts[end] == next_first
         begin = end if both_end_here else end - 1
     return starts, classes
 
@@ -212,11 +218,11 @@ def _without_asns(layer: Layer, half: int) -> Ranges:
     ranges = layer.halves[half]
     if len(distinct) == len(indexes):
         return ranges
-    return _joined(ranges.bits, ranges.numbers(), array("I", map(indexes.__getitem__, ranges.classes)))
+    return _join_equal_neighbours(ranges.bits, ranges.numbers(), array("I", map(indexes.__getitem__, ranges.classes)))
 
 
-def _joined(bits: int, starts: Sequence[int], classes: array[int]) -> Ranges:
-    """The ranges, with equal neighbours joined."""
+def _join_equal_neighbours(bits: int, starts: Sequence[int], classes: array[int]) -> Ranges:
+    """Ranges from their first addresses and classes. Adjacent ranges with the same class become one range."""
     differs_from_previous = [True, *map(ne, classes[1:], classes)]
     joined_starts = compress(starts, differs_from_previous)
     joined_classes = array(classes.typecode, compress(classes, differs_from_previous))
@@ -226,9 +232,9 @@ def _joined(bits: int, starts: Sequence[int], classes: array[int]) -> Ranges:
 def matching_lines(facts: Facts) -> Labels:
     """All matching lines in order of precedence: search engines, cloud vendors, carriers, regions.
 
-    - A carrier line stands for the carrier's network in mainland China, where traffic between carriers is slow.
+    - A carrier line stands for the carrier's network in mainland China, because traffic between carriers is slow there.
     - Networks that Chinese carriers run abroad (China Telecom Global, China Mobile Hong Kong …) match no carrier line.
-      They match the region of their country, or `oversea` if the country is unknown or given as mainland China.
+      They match the line of their country, or `oversea` if the source has no country for them or has mainland China.
     - Addresses of a mainland network that are used abroad match the carrier line, but no province.
     - Hong Kong, Macao and Taiwan are under `os_asia`.
     - An unknown country matches no region.
@@ -238,12 +244,12 @@ def matching_lines(facts: Facts) -> Labels:
     return chain(*filter(None, narrowest))
 
 
-def _carrier_line(line: str, province: str) -> str:
-    if line in ("", NO_CARRIER, OVERSEAS):
+def _carrier_line(carrier: str, province: str) -> str:
+    if carrier in ("", NO_CARRIER, OVERSEAS):
         return ""
-    if province and line in (*WITH_AREAS, *WITH_PROVINCES):
-        return f"cn_{line}_{province}"
-    return line
+    if province and carrier in (*CARRIERS_WITH_AREAS, *CARRIERS_WITH_PROVINCES):
+        return f"cn_{carrier}_{province}"
+    return carrier
 
 
 def _region_line(facts: Facts, province: str) -> str:

@@ -1,4 +1,4 @@
-"""Counts the addresses of each line, and the addresses of which nothing is known."""
+"""Counts the addresses of each line, and the addresses that match no line except `default`."""
 
 from __future__ import annotations
 
@@ -18,15 +18,16 @@ NOT_GLOBAL_V6 = ("::/3", "4000::/2", "8000::/1")
 
 @dataclass(frozen=True, slots=True)
 class AddressCount:
-    """The addresses that match a line, whether or not it is their best line.
-
-    `v4` counts addresses and `v6` counts /48 networks. The other two fields count prefixes in the table.
-    """
+    """How many addresses match a line, including those that also match a narrower line."""
 
     v4: int = 0
+    """The number of IPv4 addresses."""
     v6: int = 0
+    """The number of IPv6 /48 networks."""
     v4_prefixes: int = 0
+    """The number of CIDR prefixes that the line's IPv4 ranges in the table amount to."""
     v6_prefixes: int = 0
+    """The number of CIDR prefixes that the line's IPv6 ranges in the table amount to."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,12 +50,12 @@ class Coverage:
 
 
 def coverage(table: LineTable) -> Coverage:
-    """The coverage of all lines except `default` (0.4 s for 646,000 ranges)."""
+    """The coverage of all lines except `default`. This takes 0.4 s for a table of 646,000 ranges."""
     v4, v6 = (_FamilyCounts(half, table.classes) for half in table.client_classes.halves)
-    lines = {
-        line: AddressCount(v4.sizes[line], networks_of_48_bits(v6.sizes[line]), v4.prefixes[line], v6.prefixes[line])
-        for line in sorted((v4.sizes | v6.sizes).keys() - {DEFAULT})
-    }
+    lines = {}
+    for line in sorted((v4.sizes | v6.sizes).keys() - {DEFAULT}):
+        v6_networks = networks_of_48_bits(v6.sizes[line])
+        lines[line] = AddressCount(v4.sizes[line], v6_networks, v4.prefixes[line], v6.prefixes[line])
     return Coverage(
         lines,
         v4=v4.public,
@@ -65,27 +66,27 @@ def coverage(table: LineTable) -> Coverage:
 
 
 class _FamilyCounts:
-    """One address family: addresses and prefixes per line, and the number of public and of unknown addresses."""
+    """Counts for one address family: the addresses and prefixes of each line, and the public and unknown addresses."""
 
     def __init__(self, ranges: Ranges, classes: Sequence[Labels]) -> None:
-        sizes = [0] * len(classes)
-        prefixes = [0] * len(classes)
+        size_by_class = [0] * len(classes)
+        prefixes_by_class = [0] * len(classes)
         first = 0
-        for after, client_class in zip(ranges.ends(), ranges.classes, strict=True):
-            sizes[client_class] += after - first
-            prefixes[client_class] += _count_prefixes(first, after)
-            first = after
+        for next_first, client_class in zip(ranges.ends(), ranges.classes, strict=True):
+            size_by_class[client_class] += next_first - first
+            prefixes_by_class[client_class] += _count_prefixes(first, next_first)
+            first = next_first
         self.sizes: Counter[str] = Counter()
         self.prefixes: Counter[str] = Counter()
-        for lines, size, count in zip(classes, sizes, prefixes, strict=True):
+        for lines, size, prefix_count in zip(classes, size_by_class, prefixes_by_class, strict=True):
             if size:
                 self.sizes.update(dict.fromkeys(lines, size))
-                self.prefixes.update(dict.fromkeys(lines, count))
-        unknown = {number for number, lines in enumerate(classes) if lines == (DEFAULT,)}
+                self.prefixes.update(dict.fromkeys(lines, prefix_count))
+        unknown_classes = {number for number, lines in enumerate(classes) if lines == (DEFAULT,)}
         not_public = _not_public(ranges.bits)
         self.public = (1 << ranges.bits) - sum(last + 1 - first for first, last in not_public)
-        unknown_not_public = sum(_count_addresses(ranges, first, last, unknown) for first, last in not_public)
-        self.unknown = sum(sizes[number] for number in unknown) - unknown_not_public
+        unknown_not_public = sum(_count_addresses(ranges, first, last, unknown_classes) for first, last in not_public)
+        self.unknown = sum(size_by_class[number] for number in unknown_classes) - unknown_not_public
 
 
 def _count_prefixes(first: int, after: int) -> int:
@@ -94,14 +95,14 @@ def _count_prefixes(first: int, after: int) -> int:
     The range is split at `middle`, the address in it that is a multiple of the largest power of two. Each of the two
     parts needs one prefix for each set bit of its length.
     """
-    width = (first ^ after).bit_length() - 1
-    middle = after >> width << width
+    low_bits = (first ^ after).bit_length() - 1  # the bits below the highest bit in which the two ends differ
+    middle = after >> low_bits << low_bits
     return (middle - first).bit_count() + (after - middle).bit_count()
 
 
 @cache
 def _not_public(bits: int) -> tuple[tuple[int, int], ...]:
-    """First and last addresses of the ranges that are not public; disjoint."""
+    """The first and last address of each range that is not public. The ranges do not overlap."""
     networks = SPECIAL_V4 if bits == 32 else (*SPECIAL_V6, *NOT_GLOBAL_V6)
     intervals = flatten((first, last, "") for _, first, last in map(parse_network, networks))
     return tuple((interval.first, interval.last) for interval in intervals)

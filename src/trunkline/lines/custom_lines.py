@@ -25,7 +25,7 @@ def apply_custom_lines(table: LineTable, lines: Iterable[CustomLine]) -> LineTab
     """
     lines = list(lines)
     asns = {asn for line in lines for asn in line.asns}
-    if asns:  # only then are the layers read
+    if asns:  # reading the layers takes time and memory, and only AS numbers need them
         networks = networks_of(table.layers, asns)
         ranges: list[LineRange] = []
         for line in lines:
@@ -38,30 +38,32 @@ def apply_custom_lines(table: LineTable, lines: Iterable[CustomLine]) -> LineTab
 def networks_of(layers: Sequence[Layer], asns: Collection[int]) -> Mapping[int, list[AddressRange]]:
     """The address ranges of these autonomous systems, from the highest layer that has AS numbers.
 
-    Layers are in ascending order. Systems without known networks are missing in the result.
+    `layers` are ordered from the lowest to the highest. The result omits AS numbers that have no known networks.
     """
     networks: dict[int, list[AddressRange]] = {}
     layer = top_layer_with_asns(layers) if asns else None
     if layer is None:
         return networks
-    wanted = {str(asn): asn for asn in asns}
-    asn_by_class = {index: wanted[facts.asn] for index, facts in enumerate(layer.facts) if facts.asn in wanted}
-    for half in layer.halves:
-        is_wanted = map(asn_by_class.__contains__, half.classes)
-        for position in compress(range(len(half)), is_wanted):
-            asn = asn_by_class[half.classes[position]]
-            networks.setdefault(asn, []).append((half.bits, half.first(position), half.last(position)))
+    asn_by_text = {str(asn): asn for asn in asns}
+    asn_by_class = {
+        index: asn_by_text[facts.asn] for index, facts in enumerate(layer.facts) if facts.asn in asn_by_text
+    }
+    for ranges in layer.halves:
+        is_wanted = map(asn_by_class.__contains__, ranges.classes)
+        for position in compress(range(len(ranges)), is_wanted):
+            asn = asn_by_class[ranges.classes[position]]
+            networks.setdefault(asn, []).append((ranges.bits, ranges.first(position), ranges.last(position)))
     return networks
 
 
 def unknown_asns(layers: Sequence[Layer], line: CustomLine) -> list[int]:
     """The AS numbers of the line that have no known networks."""
-    known = networks_of(layers, line.asns)
-    return [asn for asn in line.asns if asn not in known]
+    networks = networks_of(layers, line.asns)
+    return [asn for asn in line.asns if asn not in networks]
 
 
 def top_layer_with_asns(layers: Sequence[Layer]) -> Layer | None:
-    """The highest layer that has AS numbers; layers are in ascending order."""
+    """The highest layer that has AS numbers. `layers` are ordered from the lowest to the highest."""
     for layer in reversed(layers):
         if any(facts.asn for facts in layer.facts):
             return layer

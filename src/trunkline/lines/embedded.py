@@ -1,6 +1,6 @@
 """The embedded line table and its layers, which `scripts/build_line_table.py` creates.
 
-The curated lists are read here too: owners of autonomous systems, and address blocks of carriers.
+This module also reads the curated lists: the owners of autonomous systems, and the address blocks of carriers.
 """
 
 from __future__ import annotations
@@ -22,12 +22,12 @@ from trunkline.lines.table_file import unpack_layer, unpack_table
 
 @cache
 def embedded() -> LineTable:
-    """The embedded table: its layers, composed when the package was made."""
+    """The embedded table, read once and then cached. It was composed from its layers when the package was built."""
     return read_embedded()
 
 
 def read_embedded() -> LineTable:
-    """Reads the embedded table without caching it: a node must free its 8 MB when it uses another table."""
+    """Reads the embedded table without caching it, so that its 8 MB are freed when the node uses another table."""
     table = separate_private(unpack_table(_read("table.zlib")))
     return replace(table, sources=embedded_sources(), read_layers=embedded_layers)
 
@@ -40,8 +40,11 @@ def embedded_sources() -> Mapping[str, Source]:
 
 @cache
 def provinces() -> Layer:
-    """The embedded layer of provinces. It is treated like an imported layer, because adding it moves users to other
-    servers. New installations begin with it; existing ones get it with `trunkline lines rebuild`."""
+    """The embedded layer of provinces.
+
+    It is treated like an imported layer, because adding it moves clients to other servers. A new installation uses it
+    from the start; an existing installation gets it with `trunkline lines rebuild`.
+    """
     return unpack_layer(_read("province.xz"))
 
 
@@ -52,8 +55,9 @@ def with_provinces() -> LineTable:
 
 @cache
 def embedded_base() -> BaseTable:
-    """The combined layers below imported ones: all embedded layers except special-purpose networks."""
-    return BaseTable.of(embedded_layers()[:-1])
+    """The embedded layers that lie below imported layers, combined. These are all except the layer `special`."""
+    *lower_layers, _special = embedded_layers()
+    return BaseTable.of(lower_layers)
 
 
 @cache
@@ -73,9 +77,9 @@ def manifest() -> Mapping[str, Any]:
 
 @cache
 def listed_networks() -> dict[str, Facts]:
-    """Facts by AS number (as text): carrier and province, or cloud vendor.
+    """The facts from the curated lists, by AS number as text: a carrier and its province, or a cloud vendor.
 
-    The list of cloud vendors has the evidence for each entry. It omits office networks and uncertain cases.
+    The file of cloud vendors gives the evidence for each entry. It omits office networks and uncertain cases.
     """
     carriers = [(row, Facts(row["line"], row["province"])) for row in read_rows("carriers_asn.csv")]
     clouds = [(row, Facts(NO_CARRIER, cloud=row["line"])) for row in read_rows("clouds_asn.csv")]
@@ -87,8 +91,10 @@ def listed_networks() -> dict[str, Facts]:
 
 @cache
 def supernets() -> Layer:
-    """Address blocks that belong to a carrier, whoever announces them. Blocks around known resolvers have the province
-    that these resolvers serve."""
+    """The layer of address blocks that belong to a carrier, regardless of the AS that announces them.
+
+    A block that contains a known resolver also has the province that the resolver serves.
+    """
     rows = []
     for row in read_rows("supernets.csv"):
         facts = Facts(row["line"], row["province"], evidence=row["network"])

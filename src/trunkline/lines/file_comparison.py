@@ -1,4 +1,4 @@
-"""Compares a file with the known facts, address by address."""
+"""Compares a file of IP address data with the layers in use, address by address."""
 
 from __future__ import annotations
 
@@ -17,11 +17,11 @@ from trunkline.results.line_table import Difference, FieldAgreement, FileCompari
 FIELDS = ("carrier", "country", "province")
 
 MAX_DIFFERENCES = 20
-"""Differences that are listed for each field and address family."""
+"""The most differences that are listed for each field and address family."""
 
 
 class _Pair(NamedTuple):
-    """The value of a field in the known facts, and in the file."""
+    """The two values of a field for an address: `ours` from the layers in use, and `theirs` from the file."""
 
     field: str
     ours: str
@@ -29,25 +29,27 @@ class _Pair(NamedTuple):
 
 
 class _Span(NamedTuple):
-    """A range of addresses. Larger ranges compare as greater."""
+    """A range of addresses, given by its size and its last address. The size comes first, so `max` picks the larger."""
 
     size: int
     last: int
 
 
 def compare_layer(ours: Sequence[Layer], theirs: Layer) -> FileComparison:
-    """Compares a layer with our layers (the lowest first), wherever it has values for public addresses.
+    """Compares the layer of a file (`theirs`) with the layers in use (`ours`, the lowest first).
 
-    Carriers are only compared where one side has a mainland carrier. Most of the world has none, and all these
-    addresses would hide the differences. A source that assigns Hong Kong, Macao and Taiwan to CN is reported as
-    different, because these regions have lines of their own.
+    Only public addresses for which the file has a value are compared.
+
+    Carriers are compared only where at least one side has a mainland carrier. Most of the world has none, and counting
+    all those addresses would hide the differences. A source that assigns Hong Kong, Macao and Taiwan to CN is reported
+    as different, because these regions have lines of their own.
     """
-    known = merge_layers(ours)
-    claimed = merge_layers((theirs, special()))
+    our_layer = merge_layers(ours)
+    their_layer = merge_layers((theirs, special()))
     fields: list[FieldAgreement] = []
     differences: list[Difference] = []
-    for family, our_ranges, their_ranges in ((4, known.v4, claimed.v4), (6, known.v6, claimed.v6)):
-        sizes, largest = _count_pairs(our_ranges, their_ranges, known.facts, claimed.facts)
+    for family, our_ranges, their_ranges in ((4, our_layer.v4, their_layer.v4), (6, our_layer.v6, their_layer.v6)):
+        sizes, largest = _count_pairs(our_ranges, their_ranges, our_layer.facts, their_layer.facts)
         fields += [_agreement(field, family, sizes) for field in FIELDS]
         differences += _differences(family, sizes, largest)
     return FileComparison(tuple(fields), tuple(differences))
@@ -60,7 +62,7 @@ def _count_pairs(
     totals: defaultdict[tuple[int, int], int] = defaultdict(int)
     largest_by_classes: dict[tuple[int, int], _Span] = {}
     for first, size, our_class, their_class in pairwise_ranges(ours, theirs):
-        if their_class:
+        if their_class:  # class 0 means that the file has no facts about these addresses
             classes = our_class, their_class
             totals[classes] += size
             if classes not in largest_by_classes or size > largest_by_classes[classes].size:
@@ -112,11 +114,11 @@ def _agreement(field: str, family: int, sizes: Mapping[_Pair, int]) -> FieldAgre
 def _differences(family: int, sizes: Mapping[_Pair, int], largest: Mapping[_Pair, _Span]) -> Iterator[Difference]:
     """The largest differences of each field, each with an example network."""
     bits = 32 if family == 4 else 128
-    listed: Counter[str] = Counter()
+    listed_by_field: Counter[str] = Counter()
     for pair in sorted(sizes, key=lambda pair: (-sizes[pair], pair)):
         differs = pair.ours not in ("", pair.theirs)
-        if differs and listed[pair.field] < MAX_DIFFERENCES:
-            listed[pair.field] += 1
+        if differs and listed_by_field[pair.field] < MAX_DIFFERENCES:
+            listed_by_field[pair.field] += 1
             network = _widest_network(bits, largest[pair])
             yield Difference(pair.field, family, pair.ours, pair.theirs, _amount(family, sizes[pair]), network)
 

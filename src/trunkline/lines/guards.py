@@ -1,5 +1,7 @@
-"""Checks a new line table before it is used. A table in which carriers or regions lose many addresses needs
-`--force`."""
+"""Checks a new line table before it is used.
+
+If carriers or regions would lose many addresses, the table is refused unless the operator passes `--force`.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +14,7 @@ from trunkline.lines.ranges import Labels
 from trunkline.lines.table_diff import LineChange, LineTableDiff
 
 MIN_KEPT_SHARE = 0.8
-"""The share of its addresses that a line must keep. It applies to each carrier and to the lines in WORLD."""
+"""The share of its addresses that a line must keep. It applies to each carrier and to the lines in WIDEST_REGIONS."""
 
 MAX_CHANGED_SHARE = 0.05
 """The share of all carriers' addresses that may change to another carrier or to none."""
@@ -20,30 +22,33 @@ MAX_CHANGED_SHARE = 0.05
 LARGE_CARRIER_SHARE = 0.01
 """A carrier is large if it has at least this share of all carriers' addresses."""
 
-WORLD = frozenset({"internal", "oversea"})
-"""The lines of mainland China and of the rest of the world. A broken country list affects these, but no carrier."""
+WIDEST_REGIONS = frozenset({"internal", "oversea"})
+"""The lines of mainland China and of the rest of the world. They are checked because a broken list of countries changes
+them, while it changes no carrier line."""
 
 MAX_NAMED_RESOLVERS = 5
-"""Known resolvers that are listed by name."""
+"""The most resolvers on a wrong line that are reported individually. The others are only counted."""
 
-OVERRIDE = "--force overrides this check"
+FORCE_HINT = "--force overrides this check"
 _UNITS = ("IPv4 addresses", "IPv6 /48s")
 
 
 def violations(diff: LineTableDiff, results: Sequence[Result], *, large: float = 0.0) -> tuple[str, ...]:
     """The reasons why the new table may not replace the current one; empty if it may.
 
-    `diff` compares the two tables. `results` are the known resolvers in the new table. IPv4 and IPv6 are checked
-    separately. Addresses that have no carrier now may change to any carrier. A carrier is not checked if its share of
-    all carriers' addresses is below `large`; `notices` reports its losses.
+    `diff` compares the two tables. `results` are the results of the known resolvers in the new table. IPv4 and IPv6 are
+    checked separately. Addresses that have no carrier now may change to any carrier.
+
+    `large` is the share of all carriers' addresses from which on a carrier counts as large. The losses of a smaller
+    carrier are no violation; `notices` reports them.
     """
     requirement = f"at least {100 * MIN_KEPT_SHARE:.0f} % are required"
-    losses = [f"{loss}, and {requirement}; {OVERRIDE}" for share, loss in _losses(diff) if share >= large]
+    losses = [f"{loss}, and {requirement}; {FORCE_HINT}" for share, loss in _losses(diff) if share >= large]
     return (*losses, *_carrier_changes(diff), *_wrong_resolvers(results))
 
 
 def notices(diff: LineTableDiff, *, large: float) -> tuple[str, ...]:
-    """Losses of smaller carriers, which do not prevent the use of the table."""
+    """The losses of carriers whose share is below `large`. They do not prevent the use of the table."""
     losses = [loss for share, loss in _losses(diff) if share < large]
     return tuple(f"{loss}, which is accepted, because the carrier is small" for loss in losses)
 
@@ -58,18 +63,18 @@ def carriers() -> frozenset[str]:
 def _losses(diff: LineTableDiff) -> Iterator[tuple[float, str]]:
     """For each line that would lose too many addresses: its share of all carriers' addresses, and a description.
 
-    The lines in WORLD are always checked, so their share is 1.
+    The lines in WIDEST_REGIONS get the share 1, so that they always count as large.
     """
     by_line = diff.by_line()
     carrier_totals = _carrier_totals(diff)
-    guarded = carriers() | WORLD
-    for line in sorted(guarded & by_line.keys()):
+    checked_lines = carriers() | WIDEST_REGIONS
+    for line in sorted(checked_lines & by_line.keys()):
         old_sizes = diff.old_sizes.get(line, (0, 0))
         losses = (by_line[line].lost_v4, by_line[line].lost_v6)
         for total, size, lost, unit in zip(carrier_totals, old_sizes, losses, _UNITS, strict=True):
             remaining = size - lost
             if size and remaining < MIN_KEPT_SHARE * size:
-                share = 1.0 if line in WORLD else size / total
+                share = 1.0 if line in WIDEST_REGIONS else size / total
                 yield share, f"{line} would keep {_percent(remaining, size)} of its {size:,} {unit}"
 
 
@@ -85,7 +90,7 @@ def _carrier_changes(diff: LineTableDiff) -> Iterator[str]:
             example = f"{_carrier(largest.before)} → {_carrier(largest.after) or 'none'}"
             share = f"{_percent(changed, total)} of the {total:,} {unit} that have a carrier (such as {example})"
             limit = f"more than {100 * MAX_CHANGED_SHARE:.0f} % are not allowed"
-            yield f"{share} would change to another carrier or to none, and {limit}; {OVERRIDE}"
+            yield f"{share} would change to another carrier or to none, and {limit}; {FORCE_HINT}"
 
 
 def _leaves_carrier(change: LineChange) -> bool:
@@ -103,12 +108,13 @@ def _wrong_resolvers(results: Sequence[Result]) -> Iterator[str]:
     wrong = [result for result in results if not result.right]
     for result in wrong[:MAX_NAMED_RESOLVERS]:
         name = f" ({result.resolver.name})" if result.resolver.name else ""
-        yield f"the known resolver {result.resolver.address}{name} {result.reason}; {OVERRIDE}"
+        yield f"the known resolver {result.resolver.address}{name} {result.reason}; {FORCE_HINT}"
     if len(wrong) > MAX_NAMED_RESOLVERS:
-        yield f"{len(wrong) - MAX_NAMED_RESOLVERS} more known resolvers would be on the wrong line; {OVERRIDE}"
+        yield f"{len(wrong) - MAX_NAMED_RESOLVERS} more known resolvers would be on the wrong line; {FORCE_HINT}"
 
 
 def _carrier(lines: Labels) -> str:
+    """The widest carrier line among these lines, such as `telecom`; empty if there is none."""
     return next((line for line in lines if line in carriers()), "")
 
 

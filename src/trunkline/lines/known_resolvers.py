@@ -18,16 +18,17 @@ from trunkline.reasons.reason import Reason, reason_of
 
 @dataclass(frozen=True, slots=True)
 class KnownResolver:
-    """An address, the line that it must match (empty: no carrier's network), and its name."""
+    """A resolver whose line is known."""
 
     address: str
     line: str
+    """The line that the address must match. Empty means that it must match no carrier line."""
     name: str
 
 
 @dataclass(frozen=True, slots=True)
 class Result:
-    """The lines of a known resolver in a table, and whether they are right. `reason` is an explanation."""
+    """The lines that a table gives a known resolver, whether they are as expected, and the reason for that verdict."""
 
     resolver: KnownResolver
     lines: tuple[str, ...]
@@ -46,8 +47,8 @@ def known_resolvers() -> tuple[KnownResolver, ...]:
 def read_resolvers(text: str, file_name: str) -> tuple[KnownResolver, ...]:
     """Reads resolvers from a CSV file with the columns `address`, `line` and optionally `name`.
 
-    `file_name` is used in error messages. Raises DocumentError with all invalid rows, and for a file
-    without rows.
+    `file_name` is used in error messages. Raises DocumentError, which lists all invalid rows. A file without rows is
+    an error too.
     """
     resolvers = []
     problems = []
@@ -68,23 +69,23 @@ def check_resolvers(table: LineTable, resolvers: Sequence[KnownResolver]) -> tup
 
 
 def _rows(text: str, file_name: str) -> list[tuple[int, dict[str, str | None]]]:
-    """Each row with its line number."""
-    lines = text.removeprefix("\ufeff").splitlines()
-    header = lines[0] if lines else ""
+    """Each row of a CSV text, with its line number in the file."""
+    text_lines = text.removeprefix("\ufeff").splitlines()
+    header = text_lines[0] if text_lines else ""
     # Spreadsheets use the separator of their locale.
     separator = next((character for character in ",;\t" if character in header), ",")
-    rows = DictReader(lines, delimiter=separator)
+    rows = DictReader(text_lines, delimiter=separator)
     try:
         has_columns = {"address", "line"}.issubset(rows.fieldnames or ())
-        numbered = [(rows.line_num, row) for row in rows]
+        numbered_rows = [(rows.line_num, row) for row in rows]
     except CsvError as error:
         reason = Reason("not_csv", error=str(error))
         raise DocumentError([Problem(f"{file_name}:{rows.line_num + 1}", "", reason)]) from None
     if not has_columns:
         raise DocumentError([Problem(f"{file_name}:1", "", Reason("columns_missing"))])
-    if not numbered:
+    if not numbered_rows:
         raise DocumentError([Problem(file_name, "", Reason("no_resolvers"))])
-    return numbered
+    return numbered_rows
 
 
 def _carrier_line(lines: Sequence[str]) -> str:
@@ -102,7 +103,8 @@ def _result(resolver: KnownResolver, lines: tuple[str, ...]) -> Result:
     if expected in lines:
         return Result(resolver, lines, right=True, reason=Reason("on_line", line=expected))
     if not carrier:
-        return Result(resolver, lines, right=not expected, reason=Reason("on_no_carrier", line=expected or None))
+        is_right = not expected  # an empty line means that the resolver should be on no carrier line
+        return Result(resolver, lines, right=is_right, reason=Reason("on_no_carrier", line=expected or None))
     if not expected:
         return Result(resolver, lines, right=False, reason=Reason("on_line", line=carrier))
     return Result(resolver, lines, right=False, reason=Reason("on_other_line", carrier=carrier, line=expected))

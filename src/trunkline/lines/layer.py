@@ -1,4 +1,4 @@
-"""Layers: the facts of one source about all addresses."""
+"""Layers. A layer has what one data source says about all IP addresses: their carrier, province and other "facts"."""
 
 from __future__ import annotations
 
@@ -13,55 +13,55 @@ from trunkline.lines.networks import IPAddress, to_address
 from trunkline.lines.ranges import LOW_64_BITS, Ranges
 
 NO_CARRIER = "-"
-"""The carrier of a known network that belongs to no carrier."""
+"""The value of `Facts.carrier` for a network that is known to belong to no carrier."""
 
 OVERSEAS = "oversea"
-"""The carrier of networks that a Chinese carrier runs outside the mainland. They are on no carrier line."""
+"""The value of `Facts.carrier` for networks that a Chinese carrier runs abroad. They match no carrier line."""
 
 
 @dataclass(frozen=True, slots=True)
 class Facts:
-    """Facts from one source, or combined from several. An empty field is unknown.
-
-    carrier        a level 1 carrier line (telecom, edu …), OVERSEAS or NO_CARRIER
-    province       an ISO 3166-2:CN code without "CN-"
-    country        an ISO 3166-1 code; HK, MO and TW are separate
-    cloud, search  the code of a line in that category
-    evidence       text from the source for display, such as "AS4134 Chinanet"
-    asn            the AS number in digits, which only custom lines use
-    """
+    """What is known about a network, from one source or combined from several. An empty field is unknown."""
 
     carrier: str = ""
+    """The widest line of a carrier (telecom, edu …), OVERSEAS or NO_CARRIER."""
     province: str = ""
+    """An ISO 3166-2:CN code without "CN-"."""
     country: str = ""
+    """An ISO 3166-1 code. HK, MO and TW are separate from CN."""
     cloud: str = ""
+    """The code of a cloud vendor's line."""
     search: str = ""
+    """The code of a search engine's line."""
     evidence: str = ""
+    """Text from the source that is shown to operators, such as "AS4134 Chinanet"."""
     asn: str = ""
+    """The AS number in digits. Only custom lines use it."""
 
 
 NO_FACTS = Facts()
 
 LINE_FIELDS = tuple(field.name for field in fields(Facts) if field.name not in ("evidence", "asn"))
-"""The fields that determine built-in lines. Each is combined separately."""
+"""The fields of Facts that determine built-in lines. When layers are combined, each field is decided separately."""
 
 
 Row = tuple[int, int, int, Facts]
 """(32 or 128 bits, first address, last address, facts)."""
 
 MAX_DISTINCT_FACTS = 1 << 18
-"""Limit for different facts in one layer."""
+"""The most different Facts values in one layer."""
 
 
 @dataclass(frozen=True, slots=True)
 class Source:
-    """The source of a layer: format, file name and SHA-256, date of the data or of the import (YYYY-MM-DD), licence and
-    attribution."""
+    """Where the data of a layer comes from."""
 
     format: str = ""
     file: str = ""
     sha256: str = ""
+    """The hash of the file."""
     date: str = ""
+    """The date of the data, or else of the import, as YYYY-MM-DD."""
     licence: str = ""
     attribution: tuple[str, ...] = ()
 
@@ -77,8 +77,10 @@ class LayerRange:
 
 @dataclass(frozen=True)
 class Layer:
-    """Ranges of both address families without gaps. Their classes are indexes into `facts`, where index 0 is
-    NO_FACTS."""
+    """The facts from one source, as ranges that cover all IPv4 and IPv6 addresses.
+
+    The class of each range is an index into `facts`. Index 0 is NO_FACTS.
+    """
 
     name: str
     facts: tuple[Facts, ...]
@@ -88,38 +90,38 @@ class Layer:
 
     @property
     def halves(self) -> tuple[Ranges, Ranges]:
-        """IPv4, then IPv6."""
+        """The IPv4 ranges and the IPv6 ranges."""
         return self.v4, self.v6
 
     def find(self, address: IPAddress) -> LayerRange:
-        """The facts for an address; NO_FACTS if there are none."""
-        half = self.v4 if address.version == 4 else self.v6
-        position = half.position(int(address))
-        first = to_address(half.bits, half.first(position))
-        last = to_address(half.bits, half.last(position))
-        return LayerRange(self.facts[half.classes[position]], first, last)
+        """The range that contains an address, with its facts. These are NO_FACTS if the source lacks the address."""
+        ranges = self.v4 if address.version == 4 else self.v6
+        position = ranges.position(int(address))
+        first = to_address(ranges.bits, ranges.first(position))
+        last = to_address(ranges.bits, ranges.last(position))
+        return LayerRange(self.facts[ranges.classes[position]], first, last)
 
 
 def build_layer(name: str, rows: Iterable[Row], source: Source | None = None) -> Layer:
-    """Builds a layer from rows in any order. Where rows overlap, the narrowest counts; if equally narrow, the last.
+    """Builds a layer from rows in any order. Where rows overlap, the narrowest wins; of equally narrow rows, the last.
 
     Rows in ascending order are processed fastest. A row needs 12 bytes of memory for IPv4 and 36 for IPv6 while the
     layer is built, and more if rows are not in order. Raises LayerRefused for more than MAX_DISTINCT_FACTS different
     facts.
     """
-    numbers: dict[Facts, int] = {NO_FACTS: 0}
+    class_by_facts: dict[Facts, int] = {NO_FACTS: 0}
     rows_by_bits = {32: _Rows(32), 128: _Rows(128)}
     for bits, first, last, facts in rows:
-        number = numbers.get(facts)
-        if number is None:
-            number = numbers.setdefault(facts, len(numbers))
-            if number == MAX_DISTINCT_FACTS:
+        row_class = class_by_facts.get(facts)
+        if row_class is None:
+            row_class = class_by_facts.setdefault(facts, len(class_by_facts))
+            if row_class == MAX_DISTINCT_FACTS:
                 too_many = f"more than {MAX_DISTINCT_FACTS:,} different facts"
                 raise LayerRefused(f"layer {name}", too_many, "import less of it")
-        rows_by_bits[bits].add(first, last, number)
+        rows_by_bits[bits].add(first, last, row_class)
     v4 = rows_by_bits[32].ranges()
     v6 = rows_by_bits[128].ranges()
-    return Layer(name, tuple(numbers), v4, v6, source or Source())
+    return Layer(name, tuple(class_by_facts), v4, v6, source or Source())
 
 
 def merge_adjacent(rows: Iterable[Row]) -> Iterator[Row]:
@@ -149,21 +151,23 @@ def _join_neighbours(rows: Iterable[Row]) -> Iterator[Row]:
 
 
 def keep_fields(layer: Layer, only: Collection[str]) -> Layer:
-    """The layer with only these fields. `evidence` stays where other facts remain, and AS numbers stay with
-    carriers."""
-    names = {*only, "evidence"}
+    """The layer with only these fields of its facts.
+
+    `evidence` is kept too, unless no field that determines lines has a value. `asn` is kept if `carrier` is.
+    """
+    kept_fields = {*only, "evidence"}
     if "carrier" in only:
-        names.add("asn")
+        kept_fields.add("asn")
     reduced_facts = []
     for facts in layer.facts:
-        reduced = Facts(**{name: getattr(facts, name) for name in Facts.__slots__ if name in names})
+        reduced = Facts(**{name: getattr(facts, name) for name in Facts.__slots__ if name in kept_fields})
         determines_lines = any(getattr(reduced, name) for name in LINE_FIELDS)
         reduced_facts.append(reduced if determines_lines else NO_FACTS)
     return replace(layer, facts=tuple(reduced_facts))
 
 
 class _Rows:
-    """The rows of one address family, in columns; `ascending` if each row begins after the end of the previous one."""
+    """The rows of one address family, stored in columns to save memory."""
 
     def __init__(self, bits: int) -> None:
         self.bits = bits
@@ -171,14 +175,15 @@ class _Rows:
         self.lasts = _Addresses(bits)
         self.classes = array("I")
         self.ascending = True
-        self._after = 0
+        """Whether each row begins after the end of the previous row."""
+        self._after_previous_row = 0
 
-    def add(self, first: int, last: int, number: int) -> None:
+    def add(self, first: int, last: int, row_class: int) -> None:
         self.firsts.append(first)
         self.lasts.append(last)
-        self.classes.append(number)
-        self.ascending = self.ascending and first >= self._after
-        self._after = last + 1
+        self.classes.append(row_class)
+        self.ascending = self.ascending and first >= self._after_previous_row
+        self._after_previous_row = last + 1
 
     def ranges(self) -> Ranges:
         firsts = Ranges(self.bits, self.firsts.words, self.classes).numbers()
@@ -187,11 +192,13 @@ class _Rows:
         return _fill_gaps(self.bits, ranges)
 
     def _narrowest(self, firsts: Sequence[int], lasts: Sequence[int]) -> Iterator[tuple[int, int, int]]:
-        """Disjoint ranges (first, last, class) in ascending order, each with the narrowest row that covers it."""
-        covering: list[tuple[int, int]] = []  # a heap of (width, -row): the narrowest on top, or the last of equal ones
+        """Disjoint ranges (first, last, class) in ascending order. Each has the class of its narrowest row."""
+        # A heap of (width, -row index) of the rows that have begun. Its top is the narrowest row; of equally narrow
+        # rows it is the last, because the index is negated.
+        covering: list[tuple[int, int]] = []
 
         def divide(first: int, after: int) -> Iterator[tuple[int, int, int]]:
-            """The covered ranges from `first` to `after` - 1. No row begins in between."""
+            """The ranges that rows cover from `first` to `after` - 1. No row may begin between these addresses."""
             while covering and first < after:
                 _, negated_row = covering[0]
                 narrowest = -negated_row
@@ -211,23 +218,26 @@ class _Rows:
 
 
 def _fill_gaps(bits: int, ranges: Iterable[tuple[int, int, int]]) -> Ranges:
-    """Ranges without gaps from ascending ones (first, last, class). Gaps get class 0; equal neighbours are joined."""
+    """Ranges that cover all addresses, from ascending ranges (first, last, class) that may have gaps.
+
+    Gaps get class 0. Adjacent ranges with the same class are joined.
+    """
     starts = _Addresses(bits)
     classes = array("I")
-    after = 0
+    first_uncovered = 0
     previous_class = -1
-    for first, last, number in ranges:
-        if first > after and previous_class != 0:
-            starts.append(after)
+    for first, last, range_class in ranges:
+        if first > first_uncovered and previous_class != 0:
+            starts.append(first_uncovered)
             classes.append(0)
             previous_class = 0
-        if number != previous_class:
+        if range_class != previous_class:
             starts.append(first)
-            classes.append(number)
-            previous_class = number
-        after = last + 1
-    if after < 1 << bits and previous_class != 0:
-        starts.append(after)
+            classes.append(range_class)
+            previous_class = range_class
+        first_uncovered = last + 1
+    if first_uncovered < 1 << bits and previous_class != 0:
+        starts.append(first_uncovered)
         classes.append(0)
     return Ranges(bits, starts.words, classes)
 

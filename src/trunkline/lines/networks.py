@@ -11,7 +11,7 @@ from trunkline.documents.ip_text import read_address, read_network, unmap_ipv4
 def parse_network(text: str) -> tuple[int, int, int]:
     """(bits, first, last) of a CIDR prefix or a single address; IPv4-mapped IPv6 networks become IPv4.
 
-    Raises ValueError with the reason for other text and for host bits.
+    Raises ValueError, with the reason, for any other text and for a prefix whose host bits are not zero.
     """
     network = read_network(text)
     return network.max_prefixlen, int(network.network_address), int(network.broadcast_address)
@@ -57,6 +57,7 @@ SPECIAL_V4 = (
     "224.0.0.0/4",
     "240.0.0.0/4",
 )
+"""The special-purpose IPv4 networks: private, local, documentation, multicast and reserved."""
 
 SPECIAL_V6 = (
     "::/8",  # unspecified, loopback, IPv4-mapped: RFC 4291 reserves the whole block
@@ -72,3 +73,4 @@ SPECIAL_V6 = (
     "fe80::/10",
     "ff00::/8",
 )
+"""The special-purpose IPv6 networks."""

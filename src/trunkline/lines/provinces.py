@@ -1,6 +1,7 @@
-"""Provinces from a database of cities, without the cities that say nothing about the province.
+"""Derives the provinces of networks from a database of cities.
 
-Where such a database does not know the location of a network, it gives the city of the carrier's headquarters.
+Where such a database does not know the location of a network, it gives the city of the carrier's headquarters. These
+cities say nothing about the province, so their networks are skipped.
 """
 
 from __future__ import annotations
@@ -16,44 +17,51 @@ from trunkline.lines.table import LineTable
 PROVINCE = "province"
 """The name of the layer."""
 
-SEATS = {
+UNRELIABLE_CITIES = {
     "telecom": ("Beijing", "Chaowai", "Haidian", "Liuxiang", "Shangli", "Hechi"),
     "unicom": ("Jinrongjie", "Beijing", "Shanghai", "Yangpu", "Xiabancheng", "Baoji"),
     "mobile": ("Guangzhou", "Jinrongjie", "Haidian", "Beijing"),
 }
-"""For each carrier, the cities that say nothing about the province. They are from a comparison of DB-IP with ip2region
-in December 2026. Most addresses in these cities are really in another province, while 97 to 99 % of the addresses in
-other cities have the right province."""
+"""For each carrier, the cities that say nothing about the province, such as the seat of its headquarters.
+
+The lists come from a comparison of DB-IP with ip2region in December 2026. Most addresses in these cities are really in
+another province, while 97 to 99 % of the addresses in other cities have the right province."""
 
 
 def known_shares(matched: Mapping[str, int]) -> Mapping[str, float]:
-    """For each line within a carrier, such as Telecom in Guangdong: the share of the carrier's IPv4 addresses (0 to 1)
-    whose province is known. `matched` has the size of each line."""
+    """The share of a carrier's IPv4 addresses whose province is known, from 0 to 1.
+
+    The result has this share for each line within the carrier, such as Telecom in Guangdong. `matched` has the number
+    of IPv4 addresses of each line.
+    """
+    # The carrier is the middle part of a code such as cn_telecom_guangdong.
     carrier_by_line = {code: code.split("_")[1] for code in catalogue() if code.startswith("cn_")}
     parents = {line.parent for line in catalogue().values()}
-    in_provinces: Counter[str] = Counter()
+    addresses_with_province: Counter[str] = Counter()
     for code, carrier in carrier_by_line.items():
         is_province = code not in parents
         if is_province:
-            in_provinces[carrier] += matched.get(code, 0)
+            addresses_with_province[carrier] += matched.get(code, 0)
     return {
-        code: in_provinces[carrier] / matched[carrier]
+        code: addresses_with_province[carrier] / matched[carrier]
         for code, carrier in carrier_by_line.items()
         if matched.get(carrier)
     }
 
 
 def rows_of_provinces(rows: Iterable[Row], table: LineTable) -> Iterator[Row]:
-    """The provinces of the carriers in `SEATS`. Only for IPv4, because databases put nearly all of IPv6 in Beijing.
+    """Rows that have only the province, for the networks of the carriers in `UNRELIABLE_CITIES`.
 
-    `rows` are in ascending order, with the city as evidence. `table` says which carrier a network belongs to.
+    Only IPv4 is included, because databases put nearly all of IPv6 in Beijing. `rows` must be in ascending order, with
+    the city as evidence. `table` says which carrier a network belongs to.
     """
     return merge_adjacent(_within_carriers(rows, table))
 
 
 def _within_carriers(rows: Iterable[Row], table: LineTable) -> Iterator[Row]:
+    """The parts of the IPv4 rows that belong to a carrier in `UNRELIABLE_CITIES` and are in none of its cities."""
     v4 = table.client_classes.v4
-    carrier_of_class = [_carrier_with_seats(lines) for lines in table.classes]
+    carrier_of_class = [_listed_carrier(lines) for lines in table.classes]
     for bits, first, last, facts in rows:
         if bits != 32 or not facts.province:
             continue
@@ -62,11 +70,11 @@ def _within_carriers(rows: Iterable[Row], table: LineTable) -> Iterator[Row]:
         while first <= last:
             part_last = min(last, v4.last(position))
             carrier = carrier_of_class[v4.classes[position]]
-            if carrier and city not in SEATS[carrier]:
+            if carrier and city not in UNRELIABLE_CITIES[carrier]:
                 yield 32, first, part_last, Facts(province=facts.province)
             first = part_last + 1
             position += 1
 
 
-def _carrier_with_seats(lines: Iterable[str]) -> str:
-    return next((line for line in lines if line in SEATS), "")
+def _listed_carrier(lines: Iterable[str]) -> str:
+    return next((line for line in lines if line in UNRELIABLE_CITIES), "")

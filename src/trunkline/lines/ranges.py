@@ -1,4 +1,7 @@
-"""Address ranges that cover all of IPv4 or IPv6, each with its class: a number that stands for its lines or facts."""
+"""Address ranges that cover all of IPv4 or IPv6.
+
+Each range has a "class": a number that stands for its lines in a line table, or for its facts in a layer.
+"""
 
 from __future__ import annotations
 
@@ -10,6 +13,7 @@ from itertools import chain, islice
 from operator import sub
 
 Labels = tuple[str, ...]
+"""The codes of lines, in order of precedence."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -27,7 +31,7 @@ def flatten(ranges: Iterable[tuple[int, int, str]]) -> list[Interval]:
     An interval has the labels of all ranges that cover it, the narrowest range first; ties are in alphabetical order.
     Neighbours with equal labels are joined. Addresses in no range are in no interval.
     """
-    events = []  # (address, whether a range begins or ends there, the range)
+    events = []  # (address, True if a range begins there and False if it ends, the width and label of the range)
     for first, last, label in set(ranges):
         width_and_label = (last - first, label)
         events.append((first, True, width_and_label))
@@ -51,7 +55,7 @@ def flatten(ranges: Iterable[tuple[int, int, str]]) -> list[Interval]:
 
 
 WORDS_PER_ADDRESS = {32: 1, 128: 2}
-"""Words per address, by its bits."""
+"""The number of array items that one address takes, for 32-bit and for 128-bit addresses."""
 
 LOW_64_BITS = (1 << 64) - 1
 """Bit mask of the lower half of an IPv6 address."""
@@ -59,16 +63,18 @@ LOW_64_BITS = (1 << 64) - 1
 
 @dataclass(frozen=True, slots=True)
 class Ranges:
-    """Sorted ranges without gaps: the first address of each, beginning with zero, and its class.
+    """Sorted ranges that cover one address family without gaps. Each range has a first address and a class.
 
-    `bits` is 32 (starts: one unsigned 32-bit word each) or 128 (two unsigned 64-bit words each: high, low).
-    Addresses are integers. Positions are indexes of ranges, not of words. Classes are 16-bit words in a line table and
-    32-bit words in a layer.
+    Addresses are integers. A "position" is the index of a range, which for IPv6 is not its index in `starts`.
     """
 
     bits: int
+    """The width of an address: 32 or 128."""
     starts: array[int]
+    """The first address of each range, beginning with 0. An IPv4 address is one unsigned 32-bit word. An IPv6 address
+    is two unsigned 64-bit words, the high word first."""
     classes: array[int]
+    """The class of each range: a 16-bit word in a line table, a 32-bit word in a layer."""
 
     def __len__(self) -> int:
         return len(self.classes)
@@ -92,7 +98,7 @@ class Ranges:
         return [high << 64 | low for high, low in zip(self.starts[0::2], self.starts[1::2], strict=True)]
 
     def ends(self, after_all: int | None = None) -> Iterator[int]:
-        """The address after each range. For the last range this is `after_all`, by default 2 ** bits."""
+        """For each range, the address that follows it. For the last range this is `after_all`, by default 2 ** bits."""
         if after_all is None:
             after_all = 1 << self.bits
         firsts: Iterator[int] = iter(self.starts)
@@ -120,26 +126,30 @@ class Ranges:
 
     def part(self, position: int, until: int) -> Ranges:
         """The ranges from `position` to `until` - 1."""
-        width = WORDS_PER_ADDRESS[self.bits]
-        return Ranges(self.bits, self.starts[position * width : until * width], self.classes[position:until])
+        words_per_address = WORDS_PER_ADDRESS[self.bits]
+        return Ranges(
+            self.bits,
+            self.starts[position * words_per_address : until * words_per_address],
+            self.classes[position:until],
+        )
 
     def cut(self, borders: Iterable[int]) -> Ranges:
-        """Splits ranges so that one begins at each of `borders`, which are ascending addresses."""
-        width = WORDS_PER_ADDRESS[self.bits]
+        """A copy in which a range begins at each of the addresses `borders`, which must be in ascending order."""
+        words_per_address = WORDS_PER_ADDRESS[self.bits]
         starts = array(self.starts.typecode)
         classes = array(self.classes.typecode)
-        copied = 0
+        copied_ranges = 0
         for border in borders:
             position = self.position(border)
             if self.first(position) == border:
                 continue
-            starts += self.starts[copied * width : (position + 1) * width]
-            classes += self.classes[copied : position + 1]
-            starts.extend((border,) if width == 1 else (border >> 64, border & LOW_64_BITS))
+            starts += self.starts[copied_ranges * words_per_address : (position + 1) * words_per_address]
+            classes += self.classes[copied_ranges : position + 1]
+            starts.extend((border,) if words_per_address == 1 else (border >> 64, border & LOW_64_BITS))
             classes.append(self.classes[position])
-            copied = position + 1
-        starts += self.starts[copied * width :]
-        classes += self.classes[copied:]
+            copied_ranges = position + 1
+        starts += self.starts[copied_ranges * words_per_address :]
+        classes += self.classes[copied_ranges:]
         return Ranges(self.bits, starts, classes)
 
 
@@ -153,38 +163,40 @@ def ranges_of(bits: int, firsts: Iterable[int], classes: array[int]) -> Ranges:
 
 @dataclass(frozen=True, slots=True)
 class ClientClasses:
-    """All addresses with their classes, 0 … `classes` - 1, as the engine searches them.
-
-    `private` is the class of private addresses that match only `default`. They do not show where a client is, so the
-    engine ignores such a client subnet, and uses the address of the resolver.
-    """
+    """The class of every client address, in the form in which the engine searches it."""
 
     classes: int
+    """The number of classes. They are numbered from 0."""
     v4: Ranges
     v6: Ranges
     private: int | None = None
+    """The class of private addresses that match only `default`. They do not show where a client is, so the engine
+    ignores a client subnet of this class, and uses the address of the resolver."""
 
     @property
     def halves(self) -> tuple[Ranges, Ranges]:
-        """IPv4, then IPv6."""
+        """The IPv4 ranges and the IPv6 ranges."""
         return self.v4, self.v6
 
 
 ComparedRange = tuple[int, int, int, int]
-"""(first address, number of addresses, class in the first division, class in the second)."""
+"""A range in a comparison of two Ranges: (first address, number of addresses, class in `ours`, class in `theirs`)."""
 
 
 RANGES_PER_CHUNK = 512
-"""Ranges that are compared at once, to skip equal parts quickly."""
+"""The number of ranges that `differing_ranges` compares at once, to skip equal parts quickly."""
 
 
 def pairwise_ranges(ours: Ranges, theirs: Ranges) -> Iterator[ComparedRange]:
-    """All addresses in ascending order, divided wherever one of the two divisions begins a range."""
-    return _pieces(ours, theirs, 0, 1 << ours.bits)
+    """All addresses in ascending order, split wherever a range of `ours` or of `theirs` begins."""
+    return _pieces(ours, theirs, first=0, after_all=1 << ours.bits)
 
 
 def differing_ranges(ours: Ranges, theirs: Ranges, chunk: int = RANGES_PER_CHUNK) -> Iterator[ComparedRange]:
-    """Like `pairwise_ranges`, but skips equal chunks: nearly all, if one division was derived from the other."""
+    """Like `pairwise_ranges`, but skips each chunk of consecutive ranges that is equal on both sides.
+
+    If one side was derived from the other, nearly all chunks are skipped.
+    """
     for position in range(0, len(ours), chunk):
         our_part = ours.part(position, position + chunk)
         first = our_part.first(0)
@@ -195,7 +207,7 @@ def differing_ranges(ours: Ranges, theirs: Ranges, chunk: int = RANGES_PER_CHUNK
 
 
 def _pieces(ours: Ranges, theirs: Ranges, first: int, after_all: int) -> Iterator[ComparedRange]:
-    """The addresses from `first` to `after_all` - 1, divided wherever a range of either division ends."""
+    """The addresses from `first` to `after_all` - 1, split wherever a range of `ours` or of `theirs` ends."""
     our_ranges = zip(ours.ends(after_all), ours.classes, strict=True)
     their_ranges = zip(theirs.ends(after_all), theirs.classes, strict=True)
     our_end, our_class = next(our_ranges)
@@ -211,5 +223,5 @@ def _pieces(ours: Ranges, theirs: Ranges, first: int, after_all: int) -> Iterato
 
 
 def networks_of_48_bits(addresses: int) -> int:
-    """The number of IPv6 /48 networks, the usual size for one site, that this many addresses fill."""
+    """Converts a number of IPv6 addresses to a number of /48 networks, the usual size for one site."""
     return addresses >> (128 - 48)

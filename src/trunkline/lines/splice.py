@@ -1,6 +1,7 @@
 """Splices the networks of custom lines into the ranges of a line table.
 
-Custom lines take precedence over built-in lines: the longest prefix first, then by code.
+Custom lines take precedence over built-in lines. Among custom lines, the longest prefix comes first, and equally long
+prefixes are ordered by the code of their line.
 """
 
 from __future__ import annotations
@@ -18,11 +19,11 @@ LineRange = tuple[int, int, int, str]
 """(32 or 128 bits, first address, last address, code of the custom line)."""
 
 CLASS_LIMIT = 1 << 16
-"""The most classes of clients in a table: their numbers are 16-bit words."""
+"""The most classes of clients that a table can have, because class numbers are 16-bit words."""
 
 
 class ClassNumbers:
-    """Numbers the classes of a line table while custom lines are added. Each new combination gets the next number."""
+    """Numbers the classes of a line table while custom lines are added. Each new combination of lines is a class."""
 
     def __init__(self, classes: Sequence[Labels]) -> None:
         self.classes = list(classes)
@@ -32,8 +33,8 @@ class ClassNumbers:
         """The number of the class that has `custom_lines`, followed by the lines of the class `below`."""
         number = self._numbers.setdefault((custom_lines, below), len(self.classes))
         if number == len(self.classes):
-            remaining = [line for line in self.classes[below] if line not in custom_lines]
-            self.classes.append((*custom_lines, *remaining))
+            lower_lines = [line for line in self.classes[below] if line not in custom_lines]
+            self.classes.append((*custom_lines, *lower_lines))
         return number
 
 
@@ -58,16 +59,21 @@ def line_ranges(networks_by_line: Mapping[str, Sequence[str]]) -> list[LineRange
 
 
 def splice(ranges: Ranges, lines: Iterable[LineRange], numbers: ClassNumbers) -> Ranges:
-    """Adds custom lines to the ranges. The time depends on the number of their networks, not of the ranges."""
+    """Adds custom lines to the ranges.
+
+    The time that this takes depends on the number of custom networks, and not on the number of ranges.
+    """
     intervals = flatten((first, last, code) for bits, first, last, code in lines if bits == ranges.bits)
     borders = sorted({interval.first for interval in intervals} | {interval.last + 1 for interval in intervals})
     result = ranges.cut(border for border in borders if border < 1 << ranges.bits)
     for interval in intervals:
-        part = slice(result.position(interval.first), result.position(interval.last) + 1)
-        below = result.classes[part]
-        renumbered = {before: numbers.above(interval.labels, before) for before in sorted(set(below))}
+        positions = slice(result.position(interval.first), result.position(interval.last) + 1)
+        old_classes = result.classes[positions]
+        new_class_by_old = {
+            old_class: numbers.above(interval.labels, old_class) for old_class in sorted(set(old_classes))
+        }
         if len(numbers.classes) > CLASS_LIMIT:
             reason = Reason("lines_overlap", limit=CLASS_LIMIT)
             raise DocumentError([Problem("line " + ", ".join(interval.labels), "", reason)])
-        result.classes[part] = array("H", map(renumbered.__getitem__, below))
+        result.classes[positions] = array("H", map(new_class_by_old.__getitem__, old_classes))
     return result

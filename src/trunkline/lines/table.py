@@ -16,7 +16,7 @@ from trunkline.lines.unmatched import Unmatched, unmatched_lines
 
 @dataclass(frozen=True, slots=True)
 class Match:
-    """The class of a client address, and its lines in order of precedence, `default` last.
+    """The class of a client address, and its lines in order of precedence, with `default` at the end.
 
     `first` and `last` are the ends of the range around the address that has the same class.
     """
@@ -29,22 +29,23 @@ class Match:
 
 @dataclass(frozen=True)
 class LineTable:
-    """All IPv4 and IPv6 addresses, in classes of clients that match the same lines.
-
-    `classes` has the lines of each class in order of precedence, ending with `default`. A class may have no addresses,
-    and two classes may have the same lines. `version` describes the data for people. `sources` has the source of each
-    layer by name. `read_layers` returns the layers.
-    """
+    """All IPv4 and IPv6 addresses, grouped into classes. All addresses of a class match the same lines."""
 
     client_classes: ClientClasses
+    """The class number of each address."""
     classes: tuple[tuple[str, ...], ...]
+    """For each class number, its lines in order of precedence, ending with `default`. A class may have no addresses,
+    and two classes may have the same lines."""
     version: str
+    """A description of the data for operators."""
     sources: Mapping[str, Source] = field(default_factory=dict, compare=False, repr=False)
+    """The source of each layer, by the name of the layer."""
     read_layers: Callable[[], tuple[Layer, ...]] = field(default=tuple, compare=False, repr=False)
+    """A function that returns the layers. It is called when `layers` is first used."""
 
     @cached_property
     def layers(self) -> tuple[Layer, ...]:
-        """The layers of the table, the lowest first. Few nodes need them, and they take more memory than the table."""
+        """The layers, the lowest first. They are read on demand: few nodes need them, and they take much memory."""
         return self.read_layers()
 
     def find(self, address: str | IPAddress) -> Match:
@@ -61,8 +62,8 @@ class LineTable:
     def with_custom_lines(self, networks_by_line: Mapping[str, Sequence[str]]) -> LineTable:
         """The table with custom lines (code → CIDR prefixes of either family), which take precedence.
 
-        If several match, the longest prefix comes first, then the order of codes decides. Raises DocumentError for an
-        invalid prefix, and for the code of a built-in line.
+        If an address matches several custom lines, the longest prefix comes first, and equally long prefixes are
+        ordered by code. Raises DocumentError for an invalid prefix, and for the code of a built-in line.
         """
         return self.with_line_ranges(line_ranges(networks_by_line))
 
@@ -78,22 +79,22 @@ class LineTable:
     def representatives(self, *, family: int = 4) -> Mapping[str, str]:
         """An example address for each line that is the best match of any address.
 
-        It is in the largest range with this line, if possible a public one. `family` is 4 or 6.
+        The address is taken from the largest range with this line, preferring public addresses. `family` is 4 or 6.
         """
         ranges = self.client_classes.v4 if family == 4 else self.client_classes.v6
         sizes = list(ranges.lengths())
-        public: dict[str, str] = {}
-        special: dict[str, str] = {}
+        public_examples: dict[str, str] = {}
+        other_examples: dict[str, str] = {}
         for position in sorted(range(len(ranges)), key=sizes.__getitem__, reverse=True):
-            line = self.classes[ranges.classes[position]][0]
-            if line in public:
+            best_line = self.classes[ranges.classes[position]][0]
+            if best_line in public_examples:
                 continue
             address = _example_in(ranges, position)
             if _is_public(address):
-                public[line] = str(address)
+                public_examples[best_line] = str(address)
             else:
-                special.setdefault(line, str(address))
-        return special | public
+                other_examples.setdefault(best_line, str(address))
+        return other_examples | public_examples
 
     @cached_property
     def class_sizes(self) -> Sequence[int]:
@@ -102,7 +103,7 @@ class LineTable:
 
     @cached_property
     def matched(self) -> Mapping[str, int]:
-        """The number of IPv4 addresses of each line that has any addresses; 0 if it has only IPv6 addresses."""
+        """The number of IPv4 addresses of each line. It is 0 for a line with only IPv6; empty lines are omitted."""
         v6_classes = set(self.client_classes.v6.classes)
         sizes: dict[str, int] = {}
         for number, (size, lines) in enumerate(zip(self.class_sizes, self.classes, strict=True)):
@@ -118,7 +119,7 @@ class LineTable:
 
 
 def _example_in(ranges: Ranges, position: int) -> IPAddress:
-    """The second address of a range, since the first is usually the network address. The first if there is no other."""
+    """The second address of a range, because the first is usually the network address; or else its only address."""
     return to_address(ranges.bits, min(ranges.first(position) + 1, ranges.last(position)))
 
 
@@ -129,27 +130,28 @@ def _is_public(address: IPAddress) -> bool:
 def separate_private(table: LineTable) -> LineTable:
     """The table with a separate class for private addresses that match only `default`.
 
-    Custom lines are added later, and addresses in them get other classes. A table that already has the maximum number
-    of classes is returned unchanged.
+    Custom lines are added later, so private addresses in a custom line do not keep this class. A table that already
+    has the maximum number of classes is returned unchanged.
     """
-    private = len(table.classes)
-    if private == CLASS_LIMIT:
+    private_class = len(table.classes)
+    if private_class == CLASS_LIMIT:
         return table
-    unmatched = {number for number, lines in enumerate(table.classes) if lines == (DEFAULT,)}
-    v4, v6 = (_renumbered(half, unmatched, private) for half in table.client_classes.halves)
-    clients = ClientClasses(private + 1, v4, v6, private)
+    default_only_classes = {number for number, lines in enumerate(table.classes) if lines == (DEFAULT,)}
+    v4, v6 = (_with_private_class(half, default_only_classes, private_class) for half in table.client_classes.halves)
+    clients = ClientClasses(private_class + 1, v4, v6, private_class)
     return replace(table, client_classes=clients, classes=(*table.classes, (DEFAULT,)))
 
 
-def _renumbered(ranges: Ranges, unmatched: Collection[int], private: int) -> Ranges:
-    """Moves private addresses from the `unmatched` classes to the class `private`.
+def _with_private_class(ranges: Ranges, default_only_classes: Collection[int], private_class: int) -> Ranges:
+    """Moves the private addresses that are in one of the `default_only_classes` to `private_class`.
 
     This relies on no two private networks being adjacent, and none being at the end of the address space.
     """
     networks = sorted((first, last) for bits, first, last in map(parse_network, PRIVATE) if bits == ranges.bits)
-    result = ranges.cut(border for first, last in networks for border in (first, last + 1))
+    borders = (border for first, last in networks for border in (first, last + 1))
+    result = ranges.cut(borders)
     for first, last in networks:
         for position in range(result.position(first), result.position(last) + 1):
-            if result.classes[position] in unmatched:
-                result.classes[position] = private
+            if result.classes[position] in default_only_classes:
+                result.classes[position] = private_class
     return result

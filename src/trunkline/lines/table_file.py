@@ -1,9 +1,11 @@
-"""The file format of layers and tables. Imported ones are mapped into memory, the embedded ones are compressed.
+"""The file format of layers and tables. Imported files are mapped into memory; the embedded files are compressed.
 
-b"trunkline flat 3\\n"
-header: a line of JSON: {"kind", "order": byte order, "v4": ranges, "v6": ranges, …}
-v4 starts (32 bit) · v4 classes · v6 starts (twice 64 bit, high then low) · v6 classes
-CRC-32 of all that, 32 bit, low byte first
+A file consists of:
+1. the line "trunkline flat 3"
+2. a header, which is one line of JSON: {"kind", "order": byte order, "v4": number of ranges, "v6": the same, …}
+3. four columns: the first addresses of the IPv4 ranges (32 bits each), their classes, the first addresses of the IPv6
+   ranges (two 64-bit words each, the high word first), and their classes
+4. the CRC-32 of all preceding bytes, in little-endian byte order
 
 Classes are 32-bit words in a layer, 16-bit words in a table.
 
@@ -34,16 +36,16 @@ MAGIC = b"trunkline flat 3\n"
 _HEADER_LINE = re.compile(rb".*\n")
 
 CRC_BYTES = 4
-"""Bytes of the checksum."""
+"""The length of the checksum."""
 
 CLASS_TYPECODES = {"layer": "I", "table": "H"}
-"""Array type of the classes."""
+"""For each kind of file, the `array` type code of its class numbers."""
 
 Header = Mapping[str, Any]
 
 
 class _Column(NamedTuple):
-    """A column in a file: its array type, the bytes for each range, and the offsets of its beginning and end."""
+    """A column in a file: its `array` type code, its bytes per range, and the offsets at which it begins and ends."""
 
     typecode: str
     entry_size: int
@@ -76,7 +78,7 @@ def layer_from_bytes(content: bytes | memoryview) -> Layer:
 
 
 def table_from_bytes(content: bytes | memoryview) -> LineTable:
-    """Reads a table and copies it. Raises LineTableUnreadable."""
+    """Reads a table. Its ranges are copies, so `content` may be freed. Raises LineTableUnreadable."""
     with _reading():
         header, columns = _parse(content, "table")
         classes = tuple(tuple(map(str, lines)) for lines in header["classes"])
@@ -109,8 +111,8 @@ def _with_planes(parts: Sequence[bytes], kind: str) -> bytes:
     *header, v4_starts, v4_classes, v6_starts, v6_classes, crc = parts
     columns = (v4_starts, v4_classes, v6_starts, v6_classes)
     planes: list[bytes] = []
-    for column, (typecode, _, width) in zip(columns, _shape(kind), strict=True):
-        entry_size = array(typecode).itemsize * width
+    for column, (typecode, _, words_per_range) in zip(columns, _column_types(kind), strict=True):
+        entry_size = array(typecode).itemsize * words_per_range
         planes.extend(column[plane::entry_size] for plane in range(entry_size))
     return b"".join([*header, *planes, crc])
 
@@ -131,23 +133,23 @@ def _without_planes(packed: bytes, decompress: Callable[[bytes], bytes]) -> memo
 
 def _columns(header: Header, offset: int) -> Iterator[_Column]:
     """The columns of a file, the first of which begins at `offset`."""
-    for typecode, family, width in _shape(header["kind"]):
-        entry_size = array(typecode).itemsize * width
+    for typecode, family, words_per_range in _column_types(header["kind"]):
+        entry_size = array(typecode).itemsize * words_per_range
         end = offset + int(header[family]) * entry_size
         yield _Column(typecode, entry_size, offset, end)
         offset = end
 
 
-def _shape(kind: str) -> tuple[tuple[str, str, int], ...]:
-    """For each column: array type, address family, words per range."""
-    classes = CLASS_TYPECODES[kind]
-    return ("I", "v4", 1), (classes, "v4", 1), ("Q", "v6", 2), (classes, "v6", 1)
+def _column_types(kind: str) -> tuple[tuple[str, str, int], ...]:
+    """For each of the four columns: its `array` type code, its address family, and its words per range."""
+    class_typecode = CLASS_TYPECODES[kind]
+    return ("I", "v4", 1), (class_typecode, "v4", 1), ("Q", "v6", 2), (class_typecode, "v6", 1)
 
 
 def _encode(kind: str, header: Header, v4: Ranges, v6: Ranges) -> list[bytes]:
     columns = [column.tobytes() for half in (v4, v6) for column in (half.starts, half.classes)]
-    sizes = {"kind": kind, "order": sys.byteorder, "v4": len(v4), "v6": len(v6)}
-    header_line = json.dumps({**sizes, **header}, ensure_ascii=False).encode()
+    common_fields = {"kind": kind, "order": sys.byteorder, "v4": len(v4), "v6": len(v6)}
+    header_line = json.dumps({**common_fields, **header}, ensure_ascii=False).encode()
     parts = [MAGIC, header_line, b"\n", *columns]
     crc = 0
     for part in parts:
@@ -156,7 +158,7 @@ def _encode(kind: str, header: Header, v4: Ranges, v6: Ranges) -> list[bytes]:
 
 
 def _parse(content: bytes | memoryview, kind: str) -> tuple[Header, Sequence[memoryview]]:
-    """The header and the numbers of each column. They are trusted, because the checksum matches."""
+    """The header and the four columns of a file. Their values are not validated, because the checksum is verified."""
     view = _verify_checksum(memoryview(content))
     header, offset = _read_header(view)
     if header["kind"] != kind:
@@ -171,7 +173,7 @@ def _parse(content: bytes | memoryview, kind: str) -> tuple[Header, Sequence[mem
 
 
 def _halves(columns: Iterable[Any]) -> tuple[Ranges, Ranges]:
-    """The ranges in four columns: arrays, or views that are only read."""
+    """The IPv4 and the IPv6 ranges from the four columns, which may be arrays or read-only memory views."""
     v4_starts, v4_classes, v6_starts, v6_classes = columns
     return Ranges(32, v4_starts, v4_classes), Ranges(128, v6_starts, v6_classes)
 
@@ -208,6 +210,7 @@ def _read_header(view: memoryview) -> tuple[Header, int]:
 
 @contextmanager
 def _reading() -> Iterator[None]:
+    """Converts the errors that a damaged file causes in the block to LineTableUnreadable."""
     try:
         yield
     except (lzma.LZMAError, zlib.error, LookupError, TypeError, ValueError, AttributeError) as error:

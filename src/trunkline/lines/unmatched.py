@@ -15,10 +15,11 @@ from trunkline.lines.catalogue import DEFAULT, ancestors, canonical, catalogue
 from trunkline.reasons.reason import Reason
 
 Unmatched = Mapping[str, int | None]
-"""Lines with few addresses → the number of their IPv4 addresses in the table; None if they have no addresses at all."""
+"""For each line with few or no addresses, its number of IPv4 addresses; None if it has neither IPv4 nor IPv6."""
 
 MIN_ADDRESSES = 1 << 16
-"""A line of a province with fewer IPv4 addresses is incomplete: large carriers have millions in each province."""
+"""A large carrier's line for an area or province counts as incomplete if it has fewer IPv4 addresses than this. These
+carriers have millions in each province."""
 
 LARGE_CARRIERS = ("telecom", "unicom", "mobile")
 
@@ -35,11 +36,11 @@ def unmatched_lines(matched: Mapping[str, int]) -> Unmatched:
 
 
 def _is_sparse(code: str, count: int) -> bool:
-    return count < MIN_ADDRESSES and any(wider in LARGE_CARRIERS for wider in ancestors(code))
+    return count < MIN_ADDRESSES and any(ancestor in LARGE_CARRIERS for ancestor in ancestors(code))
 
 
 def warn_of_unmatched(config: Config, unmatched: Unmatched, changed: Iterable[Key] | None = None) -> list[Problem]:
-    """A warning for each reference that uses an `unmatched` line; with `changed`, only in these documents."""
+    """A warning for each reference that uses an `unmatched` line. If `changed` is given, only those documents count."""
     documents: Iterable[Document] = config.documents.values()
     if changed is not None:
         keys = [(kind, name) for kind, name in changed if kind in _KINDS_WITH_LINES]
@@ -75,15 +76,18 @@ def _share_warnings(field: str, shares: Sequence[Share], unmatched: Unmatched) -
 
 
 def _warnings(lines: Sequence[str], unmatched: Unmatched) -> Iterable[Reason]:
-    empty = [code for code in lines if unmatched[code] is None]
-    if empty:
-        reason = Reason("lines_without_addresses", lines=tuple(empty[:MAX_NAMED_LINES]), more=_count_unnamed(empty))
-        yield reason.with_remedy(_remedy(empty[0], unmatched))
-    sparse = [code for code in lines if unmatched[code] is not None]
-    if sparse:
-        counts = tuple(Reason("line_addresses", line=code, count=unmatched[code]) for code in sparse[:MAX_NAMED_LINES])
-        reason = Reason("lines_with_few_addresses", found=counts, more=_count_unnamed(sparse))
-        yield reason.with_remedy(_remedy(sparse[0], unmatched))
+    empty_lines = [code for code in lines if unmatched[code] is None]
+    if empty_lines:
+        reason = Reason(
+            "lines_without_addresses", lines=tuple(empty_lines[:MAX_NAMED_LINES]), more=_count_unnamed(empty_lines)
+        )
+        yield reason.with_remedy(_remedy(empty_lines[0], unmatched))
+    sparse_lines = [code for code in lines if unmatched[code] is not None]
+    if sparse_lines:
+        named_lines = sparse_lines[:MAX_NAMED_LINES]
+        counts = tuple(Reason("line_addresses", line=code, count=unmatched[code]) for code in named_lines)
+        reason = Reason("lines_with_few_addresses", found=counts, more=_count_unnamed(sparse_lines))
+        yield reason.with_remedy(_remedy(sparse_lines[0], unmatched))
 
 
 def _remedy(code: str, unmatched: Unmatched) -> Reason:

@@ -14,15 +14,17 @@ from trunkline.snapshot.views import View
 from trunkline.steering.choose import choose_for_each, deciding_lines
 
 Answer = tuple[str, ...]
+"""The addresses in an answer; in `_changes_by_view`, the lines of a client."""
+
 Amount = tuple[int, int]
-"""IPv4 addresses, and IPv6 /48 networks."""
+"""A number of clients: (IPv4 addresses, IPv6 /48 networks)."""
 
 Moves = Mapping[tuple[Answer, Answer], Amount]
-"""How many clients move from one answer to another, or from one view to another."""
+"""For each pair (before, after), how many clients move from the first answer or list of lines to the second."""
 
 
 def impact_on_answers(diff: LineTableDiff, published: EngineState) -> TableImpact:
-    """The impact of these changes on these answers. Both tables must include the custom lines.
+    """How the changes in `diff` would affect the published answers. The compared tables must include custom lines.
 
     Call it in a thread: it takes 0.4 s for a thousand different access domains and as many changes.
     """
@@ -36,7 +38,10 @@ def impact_on_answers(diff: LineTableDiff, published: EngineState) -> TableImpac
 
 
 def _domain_impacts(diff: LineTableDiff, published: EngineState) -> Iterator[DomainImpact]:
-    """Access domains with the same settings have the same answers, so these are compared only once."""
+    """The impact on each access domain whose answers change.
+
+    Access domains with the same settings have the same answers, so their answers are compared only once.
+    """
     view_changes: dict[frozenset[str], Moves] = {}
     answer_changes: dict[AnswerKey, Moves] = {}
     config = published.compiled.config
@@ -53,7 +58,7 @@ def _domain_impacts(diff: LineTableDiff, published: EngineState) -> Iterator[Dom
 
 
 def _changes_by_view(diff: LineTableDiff, used_lines: frozenset[str]) -> Moves:
-    """The changes as seen by an access domain that uses only these lines."""
+    """The changes as they appear to an access domain that uses only `used_lines`: all other lines are dropped."""
 
     def view(lines: Iterable[str]) -> View:
         return tuple(line for line in lines if line in used_lines)
@@ -62,7 +67,7 @@ def _changes_by_view(diff: LineTableDiff, used_lines: frozenset[str]) -> Moves:
 
 
 def _changed_answers(view_changes: Moves, domain: AccessDomain, published: EngineState) -> Moves:
-    """The answers before and after, where they differ."""
+    """How many clients move between different answers of an access domain. A "view" is the used lines of a client."""
     views = dict.fromkeys(view for before_and_after in view_changes for view in before_and_after)
     choices = choose_for_each(domain, views, published.compiled.config, published.availability)
     if not choices:
@@ -85,7 +90,7 @@ def _domain_impact(key: str, changes: Moves, diff: LineTableDiff) -> DomainImpac
     v6 = sum(networks for _, networks in changes.values())
     v4_share = v4 / max(diff.v4, 1)
     v6_share = v6 / max(diff.v6, 1)
-    before, after = max(changes, key=lambda change: changes[change])
+    before, after = max(changes, key=lambda change: changes[change])  # the change that affects the most clients
     reason = Reason(
         "other_answers" if len(changes) == 1 else "other_answers_mostly",
         access_domain=key,

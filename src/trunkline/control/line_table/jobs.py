@@ -22,9 +22,10 @@ from trunkline.steering.choose import configured_lines
 from trunkline.store.contract import TABLE, LogEntry
 
 MAX_FILE_BYTES = 4 << 30
-"""The maximum size of a file."""
+"""The maximum size of an uploaded file."""
 
-_running: set[asyncio.Task[None]] = set()
+_running_tasks: set[asyncio.Task[None]] = set()
+"""The tasks of running jobs. The event loop keeps only weak references to tasks."""
 
 
 async def start_with_file(node: Node, request: JobRequest, content: AsyncIterable[bytes]) -> Job:
@@ -33,7 +34,7 @@ async def start_with_file(node: Node, request: JobRequest, content: AsyncIterabl
     try:
         path = folder / "file" / _name_on_disk(request.file)
         path.parent.mkdir()
-        digest = await _store(content, path, request.file)
+        digest = await _save_upload(content, path, request.file)
         return start(node, replace(request, path=str(path), sha256=digest), folder)
     except BaseException:
         shutil.rmtree(folder, ignore_errors=True)
@@ -43,8 +44,8 @@ async def start_with_file(node: Node, request: JobRequest, content: AsyncIterabl
 def start(node: Node, request: JobRequest, folder: Path | None = None) -> Job:
     """Starts a job in the background; `node.line_tables.jobs` has its progress.
 
-    Raises NotReady before the node answers, NotFound for an unknown layer, Conflict while another job runs, or if the
-    table in `follows` is no longer in use.
+    Raises NotReady if the node does not answer queries yet, and NotFound for an unknown layer. Raises Conflict while
+    another job runs, or if the table `request.follows` is no longer in use.
     """
     config = node.published.compiled.config
     if request.kind == "remove":
@@ -54,25 +55,26 @@ def start(node: Node, request: JobRequest, folder: Path | None = None) -> Job:
         _require_settled(node)
         _require_in_use(node, request.follows)
         custom_lines = tuple(config.lines.values())
-        configured = {line for domain in config.access_domains.values() for line in configured_lines(domain, config)}
+        used_lines = {line for domain in config.access_domains.values() for line in configured_lines(domain, config)}
         folder = folder or _new_folder(node, request)
         follows = node.line_tables.current.number
-        complete = replace(
-            request, custom_lines=custom_lines, used_lines=tuple(sorted(configured)), at=time.time(), follows=follows
+        full_request = replace(
+            request, custom_lines=custom_lines, used_lines=tuple(sorted(used_lines)), at=time.time(), follows=follows
         )
-        job = node.line_tables.jobs.start(complete)
+        job = node.line_tables.jobs.start(full_request)
     except BaseException:
         node.line_tables.unlock()
         raise
     task = asyncio.create_task(_run(node, job, folder))
-    _running.add(task)
-    task.add_done_callback(_running.discard)
+    _running_tasks.add(task)
+    task.add_done_callback(_running_tasks.discard)
     return job
 
 
 async def roll_back_table(node: Node, *, by: str, why: str, follows: int | None = None) -> LoadedTable:
-    """Uses the previous line table again; a second rollback returns to the current one. If a new table still waits for
-    other nodes, the rollback only discards that table, at all nodes.
+    """Uses the previous line table again. A second rollback undoes the first.
+
+    If a new table still waits for other nodes, the rollback only discards that table, at all nodes.
 
     Raises NotFound if there is no previous table, LineTableUnreadable if it is damaged, and Conflict while a job runs
     or if the table in `follows` is no longer in use.
@@ -102,7 +104,7 @@ async def _load_previous(node: Node) -> LoadedTable:
 
 
 def status_of(job: Job) -> JobStatus:
-    """The state of a job, without `moved`."""
+    """The state of a job. Its field `moved`, the impact on answers, is left empty because it is slow to compute."""
     request = job.request
     result = job.result or JobResult()
     return JobStatus(
@@ -130,14 +132,14 @@ def status_of(job: Job) -> JobStatus:
 
 
 async def status_with_impact(node: Node, job: Job) -> JobStatus:
-    """The state of a job, with `moved`."""
+    """The state of a job, including the impact on answers in the field `moved`."""
     diff = job.result.diff if job.result else None
     moved = None if diff is None else await asyncio.to_thread(impact_on_answers, diff, node.published)
     return replace(status_of(job), moved=moved)
 
 
 async def _run(node: Node, job: Job, folder: Path) -> None:
-    """Runs the job. It is marked as finished last, so that a client that sees this can start the next one."""
+    """Runs the job. Marking it as finished is the last step, so a client that sees this can start the next job."""
     tables = node.line_tables
     request = job.request
     state: State = "failed"
@@ -146,9 +148,11 @@ async def _run(node: Node, job: Job, folder: Path) -> None:
     try:
         result = await tables.run(request, folder, lambda progress: tables.jobs.set_progress(job.id, progress))
         if result.generation is not None:
-            is_in_use = await use_table(node, await tables.load(result.generation))
+            new_table = await tables.load(result.generation)
+            is_in_use = await use_table(node, new_table)
             result = replace(result, waits=not is_in_use)
-            await _log_change(node, f"{request.kind} {request.name}".rstrip(), result.version, request.by, request.why)
+            action = f"{request.kind} {request.name}".rstrip()
+            await _log_change(node, action, result.version, request.by, request.why)
         is_refused = bool(result.violations) and result.generation is None and not request.dry_run
         state = "refused" if is_refused else "done"
     except TrunklineError as error:
@@ -175,10 +179,10 @@ def _clean_up(node: Node, folder: Path) -> None:
 
 
 async def use_table(node: Node, loaded: LoadedTable, since: float | None = None) -> bool:
-    """Puts the table into use. `since` is when it was chosen, by default now. If other nodes have to use the table
-    first, this node only keeps it, and the result is False.
+    """Puts the table into use, and returns True. `since` is when it was chosen, by default now.
 
-    Raises StoreUnreadable if the store does not accept writes, and LayerRefused if the disk does not.
+    If other nodes have to use the table first, this node only stores it as waiting, and returns False. Raises
+    StoreUnreadable if the store does not accept writes, and LayerRefused if the table cannot be saved on the disk.
     """
     if node.must_wait:
         try:
@@ -192,30 +196,38 @@ async def use_table(node: Node, loaded: LoadedTable, since: float | None = None)
 
 
 async def publish_table(node: Node, loaded: LoadedTable, since: float | None = None) -> None:
-    """Publishes the table first, and then records it as the one in use, so that a recorded table always works. Raises
-    as `use_table` does."""
-    before = node.line_tables.current
+    """Publishes the table first, and then records it as the one in use, so that a recorded table always works.
+
+    Raises the same errors as `use_table`.
+    """
+    previous = node.line_tables.current
     async with node.writing:
-        _ = node.store  # fails at once without a store, instead of keeping all writers waiting
+        _ = node.store  # raises at once if the store is unavailable, instead of keeping all other writers waiting
         await node.use_table(loaded.table)
         try:
             await asyncio.to_thread(node.line_tables.use, loaded)
         except OSError as error:
-            await node.use_table(before.table)
+            await node.use_table(previous.table)
             raise LayerRefused("the line table", f"the node cannot record which one is in use: {error}") from error
         if since:
             node.line_tables.in_use_since = since
-    await node.notify_change()  # the status shows the new layers only from now on
+    await node.notify_change()  # the status shows the new layers only after the table was recorded
 
 
 def _require_settled(node: Node) -> None:
-    """Raises Conflict while a new table waits: a job starts from the table in use, and would lose the new layers."""
+    """Raises Conflict while a new table waits for other nodes.
+
+    A job starts from the table in use, so its result would lack the changes in the waiting table.
+    """
     if node.line_tables.waiting and not node.staged.is_late:
         raise Conflict("the line table that was chosen last is not in use at all nodes yet; try again in a few seconds")
 
 
 def _require_in_use(node: Node, number: int | None) -> None:
-    """Raises Conflict unless that table is still in use: the caller's decision was based on a comparison with it."""
+    """Raises Conflict unless table `number` is still in use, because the caller decided based on that table.
+
+    None accepts any table.
+    """
     if number not in (None, node.line_tables.current.number):
         raise Conflict(Reason("line_table_changed"))
 
@@ -241,7 +253,8 @@ def _name_on_disk(name: str) -> str:
     return safe.encode()[:100].decode(errors="ignore") or "file"
 
 
-async def _store(content: AsyncIterable[bytes], path: Path, name: str) -> str:
+async def _save_upload(content: AsyncIterable[bytes], path: Path, name: str) -> str:
+    """Writes an upload to `path`, and returns its SHA-256 hash. `name` is the file's name for error messages."""
     digest = sha256()
     size = 0
     try:
@@ -258,7 +271,7 @@ async def _store(content: AsyncIterable[bytes], path: Path, name: str) -> str:
 
 
 async def _log_change(node: Node, action: str, version: str, by: str, why: str) -> None:
-    """Logs who changed the table, also in the store. The table stays in use even if the store refuses the entry."""
+    """Records who changed the table, in the process log and in the store. If the store fails, that is only logged."""
     log.info(f"the line table is now {version} ({action}); by {by}" + (f": {why}" if why else ""))
     entry = LogEntry(TABLE, time.time(), "line_table", action, {"version": version, "by": by, "why": why})
     try:

@@ -1,5 +1,5 @@
-"""Shows the line table: its layers, the lines of a client and which layer decided, how much of the address space it
-covers, and whether known resolvers are on the right lines."""
+"""Shows the line table: its layers, its coverage of the address space, the lines of a client with the layers that
+decided them, and whether known resolvers are on the right lines."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from trunkline.results.line_table import (
 )
 
 CUSTOM_LINES = "own lines"
-"""The name of the layer of custom lines."""
+"""The name under which custom lines are listed among the layers."""
 
 
 def table_in_use(node: Node) -> LineTable:
@@ -42,13 +42,19 @@ def table_status(node: Node, today: date) -> TableStatus:
     table = table_in_use(node)
     current = node.line_tables.current
     imported = current.info.layers if current.info else ()
-    layers = [_status(layer, layer.name in imported, today) for layer in reversed(current.layers)]
+    layers = [_layer_status(layer, layer.name in imported, today) for layer in reversed(current.layers)]
     if custom_layer := _custom_layer_status(current.layers, node.publisher.compiled.config):
         layers.insert(0, custom_layer)
     clients = table.client_classes
-    sizes = len(table.classes), len(clients.v4.classes), len(clients.v6.classes)
-    has_previous = node.line_tables.previous is not None
-    return TableStatus(table.version, *sizes, tuple(layers), current.info, has_previous)
+    return TableStatus(
+        version=table.version,
+        classes=len(table.classes),
+        v4_ranges=len(clients.v4),
+        v6_ranges=len(clients.v6),
+        layers=tuple(layers),
+        made=current.info,
+        previous=node.line_tables.previous is not None,
+    )
 
 
 def table_coverage(node: Node, line: str | None = None) -> TableCoverage:
@@ -60,26 +66,29 @@ def table_coverage(node: Node, line: str | None = None) -> TableCoverage:
     config = node.publisher.compiled.config
     top_line = DEFAULT if line is None else canonical(line_code(config, line))
     coverage = compiler.coverage
-    rows = [_covered(code, count) for code, count in coverage.lines.items() if top_line in (code, *ancestors(code))]
+    rows = []
+    for code, count in coverage.lines.items():
+        if top_line in (code, *ancestors(code)):
+            rows.append(_line_coverage(code, count))
     if line and not any(row.line == top_line for row in rows):
-        rows.append(_covered(top_line, AddressCount()))
-    rows.sort(key=lambda row: (row.line != top_line, -row.v4, -row.v6, row.line))
+        rows.append(_line_coverage(top_line, AddressCount()))
+    rows.sort(key=lambda row: (row.line != top_line, -row.v4, -row.v6, row.line))  # `top_line` first, then the largest
     return TableCoverage(
         compiler.table.version, coverage.v4, coverage.v6, coverage.unknown_v4, coverage.unknown_v6, tuple(rows)
     )
 
 
 def find_client_lines(node: Node, address: str) -> ClientLines:
-    """The lines of an address, and how they came about; raises DocumentError if it is invalid."""
+    """The lines of an address, and what each layer says about it. Raises DocumentError if the address is invalid."""
     client = read_parameter("address", parse_address, address)
     match = table_in_use(node).find(client)
     layers = node.line_tables.current.layers
     layer_matches, facts = explain_layers(layers, client)
-    resulting_fields = _fields(facts)
+    resulting_fields = _known_fields(facts)
     config = node.publisher.compiled.config
     values = (
-        *_by_network(config, client),
-        *_by_asn(config, layers, client),
+        *_custom_lines_by_network(config, client),
+        *_custom_lines_by_asn(config, layers, client),
         *(_layer_value(layer_match, resulting_fields) for layer_match in layer_matches),
     )
     return ClientLines(str(client), match.lines, str(match.first), str(match.last), resulting_fields, values)
@@ -89,10 +98,12 @@ def compare_resolvers(node: Node, resolvers: Sequence[KnownResolver]) -> tuple[T
     """Compares the expected lines of these resolvers with those in the table."""
     rows = []
     for check in check_resolvers(table_in_use(node), resolvers):
-        known = check.resolver
+        resolver = check.resolver
         reason = check.reason
         rows.append(
-            TestedResolver(known.address, known.line, known.name, check.lines, check.right, str(reason), reason)
+            TestedResolver(
+                resolver.address, resolver.line, resolver.name, check.lines, check.right, str(reason), reason
+            )
         )
     return tuple(rows)
 
@@ -105,7 +116,7 @@ def age_in_days(source: Source, today: date) -> int | None:
         return None
 
 
-def _status(layer: Layer, imported: bool, today: date) -> LayerStatus:
+def _layer_status(layer: Layer, imported: bool, today: date) -> LayerStatus:
     source = layer.source
     filled_fields = tuple(field for field in LINE_FIELDS if any(getattr(facts, field) for facts in layer.facts))
     return LayerStatus(
@@ -134,18 +145,29 @@ def _custom_layer_status(layers: Sequence[Layer], config: Config) -> LayerStatus
         networks += asn_networks
     count_by_bits = Counter(bits for bits, _, _ in networks)
     return LayerStatus(
-        CUSTOM_LINES, True, "documents", "", "", "", None, "", (), ("line",), count_by_bits[32], count_by_bits[128]
+        name=CUSTOM_LINES,
+        imported=True,
+        format="documents",
+        file="",
+        sha256="",
+        date="",
+        age_days=None,
+        licence="",
+        attribution=(),
+        speaks_of=("line",),
+        v4_ranges=count_by_bits[32],
+        v6_ranges=count_by_bits[128],
     )
 
 
-def _covered(code: str, count: AddressCount) -> LineCoverage:
+def _line_coverage(code: str, count: AddressCount) -> LineCoverage:
     line = find_line(code)
     return LineCoverage(
         code, line.parent if line else DEFAULT, count.v4, count.v6, count.v4_prefixes, count.v6_prefixes
     )
 
 
-def _by_network(config: Config, client: IPAddress) -> Iterator[LayerValue]:
+def _custom_lines_by_network(config: Config, client: IPAddress) -> Iterator[LayerValue]:
     """Custom lines that match by network, in the order of precedence: the longest prefix first, then by code."""
     matches = []
     for line in config.lines.values():
@@ -157,7 +179,7 @@ def _by_network(config: Config, client: IPAddress) -> Iterator[LayerValue]:
         yield LayerValue(CUSTOM_LINES, network, {"line": code}, ("line",), str(first_address), str(last_address))
 
 
-def _by_asn(config: Config, layers: Sequence[Layer], client: IPAddress) -> Iterator[LayerValue]:
+def _custom_lines_by_asn(config: Config, layers: Sequence[Layer], client: IPAddress) -> Iterator[LayerValue]:
     """Custom lines that match by AS number. They rank below the custom lines that match by network."""
     layer = top_layer_with_asns(layers)
     if not layer:
@@ -170,10 +192,13 @@ def _by_asn(config: Config, layers: Sequence[Layer], client: IPAddress) -> Itera
 
 
 def _layer_value(match: LayerMatch, resulting_fields: Mapping[str, str]) -> LayerValue:
-    """What one layer contributes. A special-purpose network has no values, and so clears all fields. A supernet gives
-    its carrier, and also the country that follows from the carrier."""
+    """What one layer contributes to the facts of an address.
+
+    A special-purpose network has no values, and clears all fields. A supernet contributes its carrier, and also the
+    country that follows from the carrier.
+    """
     entry = match.entry
-    values = _fields(entry.facts) | {field: resulting_fields[field] for field in match.fields}
+    values = _known_fields(entry.facts) | {field: resulting_fields[field] for field in match.fields}
     deciding_fields = LINE_FIELDS if match.layer == SPECIAL else match.fields
     evidence = entry.facts.evidence
     if not evidence and entry.facts.asn:
@@ -181,5 +206,5 @@ def _layer_value(match: LayerMatch, resulting_fields: Mapping[str, str]) -> Laye
     return LayerValue(match.layer, evidence, values, deciding_fields, str(entry.first), str(entry.last))
 
 
-def _fields(facts: Facts) -> dict[str, str]:
+def _known_fields(facts: Facts) -> dict[str, str]:
     return {field: getattr(facts, field) for field in LINE_FIELDS if getattr(facts, field)}
