@@ -14,7 +14,7 @@ _ESCAPED_SURROGATE = re.compile(r"\\u[dD][89a-fA-F]")
 
 
 def has_escaped_surrogate(text: str) -> bool:
-    """Whether the parsed strings may contain a surrogate without its pair, which `DECODER` does not refuse."""
+    """Whether a JSON text escapes a surrogate. It may be an unpaired surrogate, which `DECODER` would accept."""
     return _ESCAPED_SURROGATE.search(text) is not None
 
 
@@ -36,7 +36,10 @@ DECODER = json.JSONDecoder(object_pairs_hook=_unique_keys, parse_constant=_refus
 
 
 def read_json(text: str) -> Any:
-    """The data of a valid JSON text, otherwise None. The YAML reader would take twenty times as long."""
+    """The data of a valid JSON text; None for any other text.
+
+    The YAML reader could read JSON too, but takes twenty times as long.
+    """
     has_invalid_bytes = not text.isascii() and SURROGATE.search(text)
     if has_invalid_bytes or has_escaped_surrogate(text):
         return None

@@ -1,6 +1,6 @@
-"""Validates the fields of access domains once for all that differ only in the name.
+"""A cache with which access domains that differ only in their name are validated once instead of one by one.
 
-These access domains then also share their values in memory.
+Such access domains then also share their values in memory.
 """
 
 from __future__ import annotations
@@ -17,29 +17,32 @@ MAX_KNOWN = 4096
 """The most access domains in the cache."""
 
 MAX_JSON_SIZE = 4096
-"""Bytes of a cached access domain. Larger ones are rare, and would take much memory."""
+"""The most bytes of JSON in a cached access domain. Larger access domains are rare, and would take much memory."""
 
 _known: dict[bytes, AccessDomain] = {}
 """Valid access domains, by the JSON of their data without the name."""
 
 
 def domain_in_data(data: Any) -> AccessDomain | None:
-    """The access domain in parsed YAML or JSON. None if it needs the full reader, for example to report problems."""
+    """The access domain in parsed YAML or JSON; None if the caller must read it in the usual way.
+
+    That is needed if there are errors or warnings to report, if the name is not normalized, or if the data are large.
+    """
     name = data.get("name") if isinstance(data, dict) else None
     if not isinstance(name, str) or not is_normalized(name):
         return None
     try:
         key = to_json({**data, "name": None})
-        if known := _known.get(key):
-            return known.named(name)
+        if cached_domain := _known.get(key):
+            return cached_domain.named(name)
         if len(key) > MAX_JSON_SIZE:
             return None
         domain = AccessDomain.model_validate(data).compact()
     except ValueError:  # Pydantic's errors too
         return None
-    if coerced_booleans(domain, data, str):
+    if coerced_booleans(domain, data, locate=str):  # only the existence of warnings matters, not their location
         return None
-    _ = domain.settings  # cached now, so that the copies have it too
+    _ = domain.settings  # computes this cached property now, so that the copies with other names share it
     if len(_known) >= MAX_KNOWN:
         _known.clear()
     _known[key] = domain

@@ -21,7 +21,10 @@ class _LongText(NamedTuple):
 
 
 def texts_too_long(documents: Iterable[Document], before: Mapping[tuple[str, str], Document]) -> list[Problem]:
-    """Texts above their limits, except those that the stored document already has in the same field."""
+    """A problem for each text that exceeds the limit of its field.
+
+    `before` has the stored documents. A long text is accepted if the stored document has it in the same field.
+    """
     problems: list[Problem] = []
     for document in documents:
         long_texts = _long_texts(document)
@@ -45,16 +48,17 @@ def values_too_long(model: type[BaseModel], data: Mapping[Any, Any]) -> list[tup
     """
     problems = []
     for path, length in _long_values(dict(data), MAX_DEPTH):
-        if path[0] not in _limits(model):
+        field = path[0]
+        if field not in _limits(model):
             problems.append((path, Reason("value_too_long", count=length, limit=MAX_VALUE)))
     return problems
 
 
 def _long_values(data: Any, depth: int) -> list[tuple[Path, int]]:
-    """Path and length of each long text.
+    """The path and length of each key and each text that is longer than MAX_VALUE.
 
-    A zone may have a million records. So paths are built only for long texts, and types are compared directly, which is
-    faster than isinstance: parsed YAML and JSON have no subclasses.
+    A zone may have a million records, so this must be fast. Paths are built only for long texts. Types are compared
+    directly, which is faster than isinstance, and is safe because parsed YAML and JSON contain no subclasses.
     """
     long_values: list[tuple[Path, int]] = []
     entries = data.items() if type(data) is dict else enumerate(data)
@@ -72,12 +76,12 @@ def _long_values(data: Any, depth: int) -> list[tuple[Path, int]]:
 
 
 def _without_indexes(path: Path) -> Path:
-    """The path without list indexes, because the list may have been sorted."""
+    """The path without list indexes, because an entry may have another index in the stored document."""
     return tuple(step for step in path if isinstance(step, str))
 
 
 def _long_texts(part: BaseModel, path: Path = ()) -> list[_LongText]:
-    """The texts in a part and its inner parts that are above the limit of their field."""
+    """The texts that exceed the limit of their field, in a document or a part of one, including nested parts."""
     long_texts = []
     for name, limit in _limits(type(part)).items():
         value = getattr(part, name)
@@ -100,7 +104,7 @@ def _limits(model: type[BaseModel]) -> Mapping[str, int]:
     """
     limits = {}
     for name, field in model.model_fields.items():
-        limit = next((note.characters for note in field.metadata if isinstance(note, MaxText)), 0)
+        limit = next((annotation.characters for annotation in field.metadata if isinstance(annotation, MaxText)), 0)
         if limit or any(map(_limits, parts_in(field.annotation))):
             limits[name] = limit
     return limits

@@ -28,28 +28,26 @@ P = TypeVar("P", bound=Part)
 
 
 class RawDocument(NamedTuple):
-    """The data of a document before validation. `locate` returns the source of a field, such as file and line.
-
-    `is_short` says that the source text of the whole document is too short to contain a value above MAX_VALUE.
-    """
+    """The data of a document before validation."""
 
     section: str
     data: Any
     locate: Callable[[Path], str]
+    """Returns where the field at a path is in the source, such as a file name and a line number."""
     is_short: bool = False
+    """Whether the source text of the whole document is too short to contain a value longer than MAX_VALUE."""
 
 
 class ParsedDocument(NamedTuple):
-    """A valid document, and the locations of its fields.
-
-    `warnings` are about the source text. `only_records` says that it is from a zone file: the other fields of a stored
-    zone keep their values.
-    """
+    """A valid document, with information about its source."""
 
     document: Document
     locate: Callable[[Path], str]
+    """Returns where the field at a path is in the source, such as a file name and a line number."""
     warnings: tuple[Problem, ...] = ()
+    """Warnings about the source text."""
     only_records: bool = False
+    """Whether the document is from a zone file. It then replaces only the records of a stored zone."""
 
 
 Progress = Callable[[int, int], None]
@@ -59,7 +57,7 @@ Progress = Callable[[int, int], None]
 def read_texts(
     texts: Iterable[tuple[str, str]], progress: Progress = lambda done, total: None
 ) -> tuple[ParsedDocument, ...]:
-    """All documents of (source, YAML text) pairs; raises DocumentError with all problems in all texts.
+    """All documents in these pairs of a source name and a YAML text. Raises DocumentError with all their problems.
 
     Invalid texts are parsed again with full-width punctuation replaced by ASCII.
     """
@@ -77,7 +75,7 @@ def read_texts(
 
 
 def _json_mistakes(texts: Sequence[tuple[str, str]]) -> DocumentError | None:
-    """The mistakes that are specific to JSON, if there are any. The YAML reader's errors for them would mislead."""
+    """An error for the typical JSON mistakes in the texts, if there are any. The YAML reader's error would mislead."""
     problems = []
     for source, text in texts:
         if mistake := json_mistake(text):
@@ -89,7 +87,7 @@ def _json_mistakes(texts: Sequence[tuple[str, str]]) -> DocumentError | None:
 def _read_texts(texts: Sequence[tuple[str, str]], progress: Progress) -> tuple[ParsedDocument, ...]:
     problems: list[Problem] = []
 
-    def raw() -> Iterator[RawDocument]:
+    def raw_documents() -> Iterator[RawDocument]:
         for number, (source, text) in enumerate(texts):
             progress(number, len(texts))
             try:
@@ -97,19 +95,23 @@ def _read_texts(texts: Sequence[tuple[str, str]], progress: Progress) -> tuple[P
             except Exception as error:
                 problems.extend(problems_of(error, source))
 
-    return read_raw(raw(), problems)
+    return read_raw(raw_documents(), problems)
 
 
 def read_data(data: Any, source: str = "body") -> tuple[ParsedDocument, ...]:
     """All documents in parsed data: a mapping of sections to lists of documents."""
-    return read_raw(_raw_from_sections(data, lambda path: ".".join(map(str, (source, *path)))))
+
+    def locate(path: Path) -> str:
+        return ".".join(map(str, (source, *path)))
+
+    return read_raw(_raw_from_sections(data, locate))
 
 
 def read_raw(raw_documents: Iterable[RawDocument], problems: Sequence[Problem] = ()) -> tuple[ParsedDocument, ...]:
-    """Validates each document, and refuses two of the same kind and name.
+    """Validates each document. Two documents of the same kind and name are an error.
 
-    `problems` are the problems of the source texts. They are reported first, and their list may grow while
-    `raw_documents` are read.
+    `problems` are the problems of the source texts, which are reported first. If `raw_documents` is a generator, it may
+    append to `problems` while it runs.
     """
     by_key: dict[tuple[str, str], ParsedDocument] = {}
     document_problems: list[Problem] = []
@@ -139,8 +141,8 @@ def _parse(raw: RawDocument) -> ParsedDocument:
 def duplicate(document: Document, location: str, first: ParsedDocument) -> Problem:
     """The problem of a second document with the same kind and name."""
     reason = Reason("second_document", kind=document.kind, name=document.key, first=first.locate(()))
-    is_single = isinstance(document, Settings)
-    return Problem(location, "name", reason.with_remedy(Reason("combine_both")) if is_single else reason)
+    is_singleton = isinstance(document, Settings)
+    return Problem(location, "name", reason.with_remedy(Reason("combine_both")) if is_singleton else reason)
 
 
 def read_document(model: type[P], data: Any, locate: Callable[[Path], str], *, is_short: bool = False) -> P:
@@ -170,7 +172,7 @@ def _problems(model: type[Part], errors: Sequence[Any], locate: Callable[[Path],
 
 
 def _is_consequence(error: Any, errors: Sequence[Any]) -> bool:
-    """Whether a list is too short only because entries are invalid. These have errors of their own."""
+    """Whether the error says that a list is too short, although that only follows from errors in its entries."""
     if error["type"] != "too_short":
         return False
     path = error["loc"]
@@ -182,8 +184,8 @@ def _reason(model: type[Part], error: Any, path: Path) -> Reason:
         other_model_reason = model.lacks_field(".".join(map(str, path))) if issubclass(model, Document) else None
         if other_model_reason:
             return other_model_reason
-        known = tuple(_part_at(model, path[:-1]).model_fields)
-        return Reason("unknown_field", remedy=nearest(str(path[-1]), known))
+        field_names = tuple(_part_at(model, path[:-1]).model_fields)
+        return Reason("unknown_field", remedy=nearest(str(path[-1]), field_names))
     reason = value_error(error)
     if path and error["input"] in (0, False, ""):
         field = _part_at(model, path[:-1]).model_fields.get(str(path[-1]))
@@ -193,7 +195,7 @@ def _reason(model: type[Part], error: Any, path: Path) -> Reason:
 
 
 def _part_at(model: type[Any], path: Path) -> type[Any]:
-    """The class of the part at a path: Pool, ("addresses", 2) → AddressReference."""
+    """The class of the part at a path. For example, Pool and ("addresses", 2) give AddressReference."""
     for step in path:
         if isinstance(step, str):
             model = next(parts_in(model.model_fields[step].annotation), model)
@@ -201,9 +203,9 @@ def _part_at(model: type[Any], path: Path) -> type[Any]:
 
 
 def nearest(word: str, known: Sequence[str]) -> Reason:
-    """Suggests the most similar of the known words, or all of them."""
-    close = get_close_matches(word, known, n=1)
-    return Reason("did_you_mean", name=close[0]) if close else Reason("valid", names=tuple(known))
+    """A remedy that suggests the most similar of the `known` words. If none is similar, it lists all of them."""
+    similar_words = get_close_matches(word, known, n=1)
+    return Reason("did_you_mean", name=similar_words[0]) if similar_words else Reason("valid", names=tuple(known))
 
 
 def _raw_from_text(source: str, text: str) -> Iterator[RawDocument]:

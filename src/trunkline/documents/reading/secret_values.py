@@ -1,4 +1,4 @@
-"""Keeps secrets out of messages about invalid values, also if they are of the wrong type or in the wrong place."""
+"""Keeps secrets out of messages about invalid values, even if a secret has the wrong type or is in the wrong field."""
 
 from __future__ import annotations
 
@@ -13,29 +13,35 @@ HIDDEN = "(hidden)"
 """What is shown instead of a secret."""
 
 
-_SECRETS = frozenset(
+_SECRET_FIELDS = frozenset(
     {"url", "url_env", "secret", "headers", "header_env", "request_body", "tsig", "key", "token", "password"}
 )
-"""Fields whose values are never shown, with everything in them."""
+"""Fields whose values are never shown. This includes everything that is nested in them."""
 
-_WITH_SECRETS = frozenset({"channels", "updates", "contact_groups"})
-"""Fields that contain secret fields. Their value as a whole is hidden, but their other inner fields are shown."""
+_FIELDS_CONTAINING_SECRETS = frozenset({"channels", "updates", "contact_groups"})
+"""Fields that have secret fields inside. The value of such a field is never shown as a whole, but an inner field that
+is not secret may be shown."""
 
 _PLAIN_NAME = re.compile(r"[\w.-]{0,40}|.{0,8}")
-"""Matches names of fields and headers, also misspelt ones. Any other text may be a whole header with its value."""
+"""Matches what looks like the name of a field or header, even if misspelt. Any other text in the place of a name may be
+a whole header with its secret value."""
 
 _URL = re.compile(r"([A-Za-z][A-Za-z0-9+.-]*)://([^\s'\"]*)")
 _PUBLIC_URL = re.compile(r"[^/@?#]*/?")
 _LOGIN = re.compile(r"\A(['\"]?)[^\s/:@]*:[^\s/@]*@")
 _QUERY = re.compile(r"\A([^?]*\?)[^'\"]*=[^'\"]*")
-"""The login and the query of a URL. They may also have been written in a field for only the host or the path."""
+"""_LOGIN and _QUERY match the login and the query of a URL. They need no scheme, because users also write these parts
+in fields that are meant for only the host or the path."""
 
-_NAMES = "|".join(sorted(_SECRETS | _WITH_SECRETS))
-_NEAR_SECRET = re.compile(rf"\b({_NAMES})\b|auth|cookie|token|secret|passw|api.?key|credential|://", re.IGNORECASE)
+_FIELD_NAME_PATTERN = "|".join(sorted(_SECRET_FIELDS | _FIELDS_CONTAINING_SECRETS))
+_NEAR_SECRET = re.compile(
+    rf"\b({_FIELD_NAME_PATTERN})\b|auth|cookie|token|secret|passw|api.?key|credential|://", re.IGNORECASE
+)
 _LINES_BEFORE = 20
+"""The number of lines that `is_near_secret` searches regardless of their indentation."""
 
-_CITED = ("word", "found", "given", "tag", "name")
-"""Parameters of syntax errors that are parts of the text."""
+_QUOTING_PARAMETERS = ("word", "found", "given", "tag", "name")
+"""The parameters of syntax errors that quote the text."""
 
 
 def is_secret(path: Sequence[str | int]) -> bool:
@@ -43,9 +49,12 @@ def is_secret(path: Sequence[str | int]) -> bool:
     names = [step for step in path if isinstance(step, str)]
     if not names:
         return False
-    if names[-1] == "[key]":  # the name of a header, which is not secret unless the whole header was written in it
+    # Pydantic ends the path with "[key]" if the error is in a key, such as the name of a header. A key is not secret,
+    # unless a whole header with its value was written there.
+    if names[-1] == "[key]":
         return _PLAIN_NAME.fullmatch(names[-2]) is None
-    return not _SECRETS.isdisjoint(names) or names[-1] in _WITH_SECRETS
+    is_in_secret_field = any(name in _SECRET_FIELDS for name in names)
+    return is_in_secret_field or names[-1] in _FIELDS_CONTAINING_SECRETS
 
 
 def shown_path(path: Sequence[str | int]) -> str:
@@ -59,7 +68,7 @@ def shown_path(path: Sequence[str | int]) -> str:
             steps.append(HIDDEN)
         else:
             steps.append(f"{_first_word(step)[:40]}…")
-        if step in _SECRETS or step in _WITH_SECRETS:
+        if step in _SECRET_FIELDS or step in _FIELDS_CONTAINING_SECRETS:
             is_inside_secret = True
     return ".".join(steps)
 
@@ -70,7 +79,7 @@ def _first_word(text: str) -> str:
 
 
 def shown_value(data: Any, text: str) -> str:
-    """Returns `text`, which is a short form of `data`. If the data contain secrets, returns a form without them."""
+    """What a message may show of `data`: normally `text`, its short form; if it has secrets, a form without them."""
     if isinstance(data, str):
         public = without_credentials(data)
         return text if public == data else reprlib.repr(public)
@@ -81,8 +90,8 @@ def shown_value(data: Any, text: str) -> str:
 def without_credentials(text: str) -> str:
     """The text without the parts of its URLs that may be secret.
 
-    An http or https URL that has only a host stays. Of any other URL only the scheme is shown. From a text that is just
-    a part of a URL, user name, password and query are removed.
+    An http or https URL that has only a host is kept. Of any other URL only the scheme is shown. If the text is a part
+    of a URL without the scheme, its user name, password and query are hidden.
     """
     if "://" in text:
         text = _URL.sub(_without_secret, text)
@@ -91,7 +100,7 @@ def without_credentials(text: str) -> str:
 
 
 def hidden(reason: Reason) -> Reason:
-    """The reason without the value that it is about."""
+    """The reason with the offending value, its parameter `given`, replaced with HIDDEN. Nested reasons are included."""
     parameters = {name: hidden(value) if isinstance(value, Reason) else value for name, value in reason.parameters}
     if "given" in parameters:
         parameters["given"] = HIDDEN
@@ -99,23 +108,32 @@ def hidden(reason: Reason) -> Reason:
 
 
 def without_text(reason: Reason) -> Reason:
-    """The reason for a syntax error without the words that it cites."""
-    return Reason(reason.code, **{name: "…" if name in _CITED else value for name, value in reason.parameters})
+    """The reason for a syntax error, without the parts of the text that it quotes."""
+    return Reason(
+        reason.code, **{name: "…" if name in _QUOTING_PARAMETERS else value for name, value in reason.parameters}
+    )
 
 
 def is_near_secret(text: str, line: int) -> bool:
-    """Whether this line of a text, counted from 1, may have a secret. It may if a name that suggests one is in the line
-    itself, in the lines just before it, or in a less indented line that encloses it."""
+    """Whether this line of a text, counted from 1, may have a secret.
+
+    It may if a word that suggests a secret, such as "token", is in the line itself, in the lines just before it, or in
+    a less indented line that encloses it.
+    """
     lines = text.split("\n")[:line]
     indent = len(lines[-1]) - len(lines[-1].lstrip()) if lines else 0
     for distance, content in enumerate(reversed(lines)):
-        depth = len(content) - len(content.lstrip())
-        if (distance < _LINES_BEFORE or depth < indent) and _NEAR_SECRET.search(content):
+        content_indent = len(content) - len(content.lstrip())
+        is_close = distance < _LINES_BEFORE
+        is_enclosing = content_indent < indent
+        if (is_close or is_enclosing) and _NEAR_SECRET.search(content):
             return True
-        indent = min(indent, depth) if content.strip() else indent
+        if content.strip():
+            indent = min(indent, content_indent)
     return False
 
 
 def _without_secret(url: re.Match[str]) -> str:
-    is_public = url[1].lower() in ("http", "https") and _PUBLIC_URL.fullmatch(url[2])
-    return url[0] if is_public else f"{url[1]}://{HIDDEN}"
+    scheme, after_scheme = url.groups()
+    is_public = scheme.lower() in ("http", "https") and _PUBLIC_URL.fullmatch(after_scheme)
+    return url[0] if is_public else f"{scheme}://{HIDDEN}"

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True, slots=True)
 class MaxText:
-    """Annotation of a text field: its maximum length. The description of the field mentions it too."""
+    """Annotates a text field with its maximum length. The description of the field mentions the limit too."""
 
     characters: int
 
@@ -25,13 +25,14 @@ CONTENT = MaxText(65_536)
 """For the expected content of a reply."""
 
 MAX_BODY = 64 * 1024 * 1024
-"""Bytes of a file with documents, and of a request; enough for 200,000 documents."""
+"""The most bytes in a file with documents, or in a request. It is enough for 200,000 documents."""
 
 MAX_VALUE = 300_000
-"""Characters of any other value. A record of 65,535 bytes needs 262,911 if every byte is an escape like \\065."""
+"""The most characters in a value whose field has no MaxText. The largest record has 65,535 bytes, and needs 262,911
+characters if every byte is written as an escape like \\065."""
 
 MAX_DEPTH = 8
-"""Levels of lists and mappings that are searched; no document has more."""
+"""How many levels of nested lists and mappings are searched for long values. No valid document has more levels."""
 
 Path = tuple[str | int, ...]
 """The fields and list indexes that lead to a value."""

@@ -11,12 +11,12 @@ import yaml
 from trunkline.documents.reading.secret_values import is_near_secret, without_text
 from trunkline.reasons.reason import Reason
 
-_WITH_MEANING = re.compile(r"[*&!%@`|>][^\s,\]}]*")
-"""A word that begins with a character that has a special meaning at the start of a value."""
+_WORD_WITH_INDICATOR = re.compile(r"[*&!%@`|>][^\s,\]}]*")
+"""A word that begins with an indicator: a character to which YAML gives a special meaning at the start of a value."""
 
 
 def explain(text: str, error: yaml.YAMLError) -> tuple[int | None, Reason]:
-    """The line of an error of libyaml in `text`, counted from 1 or None if it is unknown, and the reason."""
+    """Explains an error of libyaml in `text`. Returns the line number (from 1; None if unknown) and the reason."""
     if isinstance(error, yaml.reader.ReaderError):
         line = text.count("\n", 0, error.position) + 1
         return line, Reason("control_character", character=f"U+{error.character:04X}")
@@ -30,7 +30,7 @@ def explain(text: str, error: yaml.YAMLError) -> tuple[int | None, Reason]:
 
 
 class _Position(NamedTuple):
-    """The number of a line, and its text before and after a position."""
+    """A position in a text: the number of its line, and the text of that line before and after the position."""
 
     line: int
     before: str
@@ -38,19 +38,22 @@ class _Position(NamedTuple):
 
 
 def _position(lines: Sequence[str], mark: Any) -> _Position:
-    written = lines[min(mark.line, len(lines) - 1)]
-    return _Position(mark.line + 1, written[: mark.column].rstrip(), written[mark.column :])
+    line_text = lines[min(mark.line, len(lines) - 1)]
+    return _Position(mark.line + 1, line_text[: mark.column].rstrip(), line_text[mark.column :])
 
 
 def _cause(context: str, problem: str, start: _Position, stop: _Position) -> tuple[int, Reason]:
-    """The first mistake that fits the message. libyaml stopped at `stop`, in the part that began at `start`."""
+    """The line and the reason of the first known mistake that fits libyaml's `context` and `problem` messages.
+
+    libyaml stopped at `stop`, while it parsed a value that began at `start`.
+    """
     if stop.rest.startswith("\t") or "tab character" in problem:
         return stop.line, Reason("yaml_tab")
     for line, _, rest in (start, stop):
         if rest.startswith("```"):
             return line, Reason("yaml_markdown")
     for line, _, rest in (start, stop):
-        word = _WITH_MEANING.match(rest)
+        word = _WORD_WITH_INDICATOR.match(rest)
         if word and "expected key" not in problem:
             return line, Reason("yaml_special_character", character=rest[0], word=word[0])
     if "unknown escape" in problem:

@@ -2,8 +2,8 @@
 
 Only true, false, null and decimal numbers are converted. `on`, `no`, `010`, `1:30` and dates stay text.
 
-The data are built from libyaml's events, which do not make the C stack grow with the nesting. The composer of libyaml's
-binding does, and crashes with 100,000 brackets.
+The data are built here from libyaml's events. The composer in PyYAML's C binding is not used, because it recurses on
+the C stack for each level of nesting, and crashes on a text with 100,000 opening brackets.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ LOADER: type[Any] = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 MAX_DEPTH = 32
 
 MAX_REPEATED = 100_000
-"""Values that aliases may repeat in one text. Without a limit a few lines could expand to billions of values."""
+"""The most values that aliases may repeat in one text. Without a limit, a few lines could expand to billions."""
 
 _STRING_TAGS = ("!", "tag:yaml.org,2002:str")
 
@@ -53,18 +53,22 @@ def read_yaml(source: str, text: str) -> Any:
 
 
 class YamlLines:
-    """Finds the lines of values in a valid text. This parses the text again, which only texts with problems need."""
+    """Finds the line numbers of values in a valid text.
+
+    That needs a second parse, so it is done only on the first call: most texts have no problem to report.
+    """
 
     def __init__(self, source: str, text: str) -> None:
         self._builder = _Builder(source, text, with_lines=True)
         self._source = source
 
     def __call__(self, path: Path) -> str:
-        """Source and line of the value at `path`, or of its closest existing parent."""
+        """The location "source:line" of the value at `path`, or of its closest parent that exists."""
         value = self._data
         line = self._builder.first_line
         for step in path:
-            line = self._builder.lines.get(id(value), {}).get(step, line)
+            line_by_step = self._builder.lines.get(id(value), {})
+            line = line_by_step.get(step, line)
             try:
                 value = value[step]
             except (LookupError, TypeError):
@@ -82,7 +86,7 @@ class YamlLines:
 class _Builder:
     """Builds lists, mappings and scalars from events.
 
-    With `with_lines`, `lines` maps the id() of each list and mapping to the lines of its entries.
+    If `with_lines` is set, `lines` maps the id() of each list and mapping to the line number of each index or key.
     """
 
     def __init__(self, source: str, text: str, *, with_lines: bool = False) -> None:
@@ -96,8 +100,8 @@ class _Builder:
         self._next_event: Callable[[], Any]
 
     def build(self) -> Any:
-        """Raises DocumentError with source and line for syntax errors and exceeded limits."""
-        text = self._text.translate(_TO_PRIVATE) if SURROGATE.search(self._text) else self._text
+        """Returns the data of the text. Raises DocumentError, with source and line, for invalid YAML or a limit."""
+        text = self._text.translate(_SURROGATE_TO_PRIVATE_USE) if SURROGATE.search(self._text) else self._text
         try:
             self._next_event = LOADER(text).get_event
             return self._document()
@@ -127,7 +131,7 @@ class _Builder:
             value = event.value
             if event.tag or not value.isascii():
                 value = self._checked_text(event, field)
-            is_unquoted = event.implicit[0] and not event.tag
+            is_unquoted = event.implicit[0] and not event.tag  # PyYAML sets implicit[0] for plain scalars
             if is_unquoted:
                 value = plain_value(value)
         elif kind is AliasEvent:
@@ -149,7 +153,8 @@ class _Builder:
         event = self._next_event()
         while type(event) is not SequenceEndEvent:
             if self._with_lines:
-                self.lines.setdefault(id(values), {})[len(values)] = _line_of(event)
+                index = len(values)
+                self.lines.setdefault(id(values), {})[index] = _line_of(event)
             values.append(self._value(event, depth + 1))
             event = self._next_event()
         return values
@@ -187,12 +192,14 @@ class _Builder:
         return intern(key)
 
     def _checked_text(self, event: ScalarEvent, field: str = "") -> str:
-        """Refuses tags other than that for strings, and invalid UTF-8. In a remark, invalid UTF-8 is decoded as
-        Windows-1252 instead."""
-        if _PRIVATE.search(event.value):
+        """The text of a scalar. Raises DocumentError for invalid UTF-8, and for any tag except the string tag.
+
+        In the field `remark`, invalid UTF-8 is decoded as Windows-1252 instead of being refused.
+        """
+        if _INVALID_BYTE.search(event.value):
             if field != "remark":
                 raise self._byte_error(event.value, _line_of(event))
-            return SURROGATE.sub(_as_windows_1252, event.value.translate(_TO_SURROGATE))
+            return SURROGATE.sub(_as_windows_1252, event.value.translate(_PRIVATE_USE_TO_SURROGATE))
         if event.tag and event.tag not in _STRING_TAGS:
             raise self._tag_error(event)
         return event.value
@@ -208,7 +215,7 @@ class _Builder:
         return value
 
     def _merge(self, values: dict[str, Any], line: int) -> None:
-        """`<<: *other` adds fields that are not set; with a list, earlier entries take precedence."""
+        """Applies `<<: *other`, which adds the fields that `values` lacks. In a list, earlier mappings win."""
         merged = values.pop(_MERGE_KEY)
         mappings = merged if isinstance(merged, list) else [merged]
         for mapping in mappings:
@@ -222,7 +229,7 @@ class _Builder:
         if "nesting" in str(error):  # libyaml 0.2.6 and later have a limit of their own
             return self._error(line, Reason("yaml_too_deep", limit=MAX_DEPTH))
         lines = text.split("\n")
-        if line and line <= len(lines) and _PRIVATE.search(lines[line - 1]):
+        if line and line <= len(lines) and _INVALID_BYTE.search(lines[line - 1]):
             return self._byte_error(lines[line - 1], line)
         return self._error(line, reason)
 
@@ -232,7 +239,7 @@ class _Builder:
 
     def _byte_error(self, text: str, line: int) -> DocumentError:
         """The error for text with invalid UTF-8."""
-        problem = undecoded_byte_problem(text.translate(_TO_SURROGATE), f"{self._source}:{line}")
+        problem = undecoded_byte_problem(text.translate(_PRIVATE_USE_TO_SURROGATE), f"{self._source}:{line}")
         return DocumentError([replace(problem, reason=self._without_secrets(problem.reason, line))])
 
     def _error(self, line: int | None, reason: Reason, field: str = "") -> DocumentError:
@@ -269,12 +276,13 @@ def _as_windows_1252(surrogate: re.Match[str]) -> str:
     return bytes([byte]).decode("cp1252", "replace")
 
 
-_TO_PRIVATE = {0xDC00 + byte: 0xF700 + byte for byte in range(0x80, 0x100)}
-"""libyaml refuses surrogates, so invalid bytes are mapped to private-use characters while it parses."""
-_TO_SURROGATE = {private: surrogate for surrogate, private in _TO_PRIVATE.items()}
-_PRIVATE = re.compile("[\uf780-\uf7ff]")
+_SURROGATE_TO_PRIVATE_USE = {0xDC00 + byte: 0xF700 + byte for byte in range(0x80, 0x100)}
+"""libyaml refuses surrogates. So while it parses, the surrogates of invalid bytes are private-use characters."""
+_PRIVATE_USE_TO_SURROGATE = {private: surrogate for surrogate, private in _SURROGATE_TO_PRIVATE_USE.items()}
+_INVALID_BYTE = re.compile("[\uf780-\uf7ff]")
+"""Matches a private-use character that stands for an invalid byte."""
 
-_WORDS: Mapping[str, bool | None] = {
+_KEYWORD_VALUES: Mapping[str, bool | None] = {
     "": None,
     "~": None,
     **dict.fromkeys(("null", "Null", "NULL"), None),
@@ -289,10 +297,10 @@ _DECIMAL = re.compile(r"[-+]?(\.[0-9]+|(0|[1-9][0-9]{0,30})(\.[0-9]*)?)([eE][-+]
 def plain_value(text: str) -> Any:
     """Converts an unquoted scalar. Numbers with leading zeros, underscores or more than 31 digits stay text.
 
-    Equal texts become one object, because large files repeat most of them.
+    The cache makes equal texts share one object, which saves memory: large files repeat most of their values.
     """
-    if text in _WORDS:
-        return _WORDS[text]
+    if text in _KEYWORD_VALUES:
+        return _KEYWORD_VALUES[text]
     if text[0] not in "+-.0123456789":
         return text
     if _INTEGER.fullmatch(text):
