@@ -17,6 +17,7 @@ from typing import Any
 
 DEMO_FOLDER = Path(__file__).parent
 CARRIERS = {"mobile": "127.1.1.1", "telecom": "127.2.2.2", "unicom": "127.3.3.3"}
+"""The address of each carrier's web server."""
 START_TIMEOUT = 60.0
 
 
@@ -25,6 +26,7 @@ class ExampleSetup:
     """The processes of the tutorial, and their ports. `servers` has the web server of each carrier."""
 
     state: Path
+    """The state folder of the node."""
     dns_port: int = 5300
     http_port: int = 8300
     server_port: int = 8080
@@ -66,7 +68,7 @@ class ExampleSetup:
             self.node = subprocess.Popen(command, stderr=log)
 
     def trunkline(self, *arguments: str) -> str:
-        """Runs a command for this node and returns its output; exits with its error if it fails."""
+        """Runs a trunkline command against this node, and returns its output. If it fails, raises SystemExit."""
         url = f"http://127.0.0.1:{self.http_port}"
         command = [*self.program, *arguments, "--url", url, "--state", str(self.state)]
         process = subprocess.run(command, capture_output=True, text=True)
@@ -93,7 +95,7 @@ class ExampleSetup:
             server.wait()
 
     def _documents(self) -> Path:
-        """The example's documents, with the port of these servers."""
+        """Writes the example's configuration, with the port of these servers, to a file. Returns its path."""
         text = (DEMO_FOLDER / "gtm.yaml").read_text()
         path = self.state / "gtm.yaml"
         path.write_text(text.replace("port: 8080", f"port: {self.server_port}"))
@@ -114,9 +116,9 @@ class ExampleSetup:
 @contextmanager
 def running(setup: ExampleSetup) -> Iterator[ExampleSetup]:
     """Runs all processes for the duration of the block. Exits if a port is in use."""
-    if taken := taken_ports(setup):
+    if ports_in_use := taken_ports(setup):
         raise SystemExit(
-            f"{taken[0]} is in use: end the process that listens on it (`ss -lntup` shows it), and try again"
+            f"{ports_in_use[0]} is in use: end the process that listens on it (`ss -lntup` shows it), and try again"
         )
     setup.state.mkdir(parents=True, exist_ok=True)
     try:
@@ -129,35 +131,40 @@ def running(setup: ExampleSetup) -> Iterator[ExampleSetup]:
 
 
 def taken_ports(setup: ExampleSetup) -> list[str]:
-    """Describes each needed port that another process uses. Its answers could be mistaken for the example's."""
-    wanted = [
+    """Describes each port that the example needs and that another process uses.
+
+    The answers of that process could be mistaken for those of the example.
+    """
+    needed_ports = [
         ("127.0.0.1", setup.dns_port, socket.SOCK_DGRAM, "for DNS"),
         ("127.0.0.1", setup.dns_port, socket.SOCK_STREAM, "for DNS over TCP"),
         ("127.0.0.1", setup.http_port, socket.SOCK_STREAM, "for the node's HTTP API"),
     ]
     if setup.console_port:
-        wanted.append(("127.0.0.1", setup.console_port, socket.SOCK_STREAM, "for the console"))
+        needed_ports.append(("127.0.0.1", setup.console_port, socket.SOCK_STREAM, "for the console"))
     for carrier, address in CARRIERS.items():
-        wanted.append((address, setup.server_port, socket.SOCK_STREAM, f"for the {carrier} server"))
-    return [f"{host}:{port}, {purpose}," for host, port, kind, purpose in wanted if not _can_bind(host, kind, port)]
+        needed_ports.append((address, setup.server_port, socket.SOCK_STREAM, f"for the {carrier} server"))
+    return [
+        f"{host}:{port}, {purpose}," for host, port, kind, purpose in needed_ports if not _can_bind(host, kind, port)
+    ]
 
 
 def free_ports() -> tuple[int, int, int]:
-    """Ports that are free now: for DNS (UDP and TCP), for the API, and for the servers on all of their addresses."""
+    """Three ports that are free now: for DNS (UDP and TCP), for the API, and for the web servers."""
     dns = _free_port([("127.0.0.1", socket.SOCK_STREAM), ("127.0.0.1", socket.SOCK_DGRAM)])
     api = _free_port([("127.0.0.1", socket.SOCK_STREAM)])
     servers = _free_port([(address, socket.SOCK_STREAM) for address in CARRIERS.values()])
     return dns, api, servers
 
 
-def _free_port(wanted: list[tuple[str, socket.SocketKind]]) -> int:
+def _free_port(addresses_and_kinds: list[tuple[str, socket.SocketKind]]) -> int:
     """A port that is free on all of these addresses, each with its kind of socket."""
-    first_address, _ = wanted[0]
+    first_address, _ = addresses_and_kinds[0]
     while True:
         with socket.socket() as probe:
             probe.bind((first_address, 0))
             port: int = probe.getsockname()[1]
-        if all(_can_bind(address, kind, port) for address, kind in wanted):
+        if all(_can_bind(address, kind, port) for address, kind in addresses_and_kinds):
             return port
 
 

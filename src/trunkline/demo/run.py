@@ -47,9 +47,12 @@ def failover() -> str:
 
 
 def run_demo(state: Path | None) -> None:
-    """Runs until Ctrl-C or SIGTERM. Without `state`, it uses a temporary folder and avoids ports that are in use."""
+    """Runs the demo until Ctrl-C or SIGTERM.
+
+    If `state` is None, the demo uses a temporary state folder, and picks other ports if the usual ones are in use.
+    """
     signal.signal(signal.SIGTERM, signal.default_int_handler)
-    has_other_token = bool(os.environ.pop("TRUNKLINE_TOKEN", None))  # such a token belongs to another node
+    has_other_token = bool(os.environ.pop("TRUNKLINE_TOKEN", None))  # a token set by the user is for another node
     try:
         with TemporaryDirectory(prefix="trunkline-demo-") as folder:
             setup = ExampleSetup(state or Path(folder), console_port=CONSOLE_PORT if has_console() else None)
@@ -59,14 +62,15 @@ def run_demo(state: Path | None) -> None:
                     _, setup.console_port, _ = free_ports()
             with running(setup):
                 print(_instructions(setup, has_other_token=has_other_token), flush=True)
-                if setup.node and setup.node.wait():
-                    raise SystemExit(f"the node ended with exit code {setup.node.returncode}")
+                exit_code = setup.node.wait() if setup.node else 0
+                if exit_code:
+                    raise SystemExit(f"the node ended with exit code {exit_code}")
     except KeyboardInterrupt:
         print("stopped")
 
 
 def _instructions(setup: ExampleSetup, *, has_other_token: bool) -> str:
-    stop = "\n".join(
+    stop_commands = "\n".join(
         f"  kill -STOP {server.pid}; sleep 5; kill -CONT {server.pid}    # {carrier}, {CARRIERS[carrier]}"
         for carrier, server in setup.servers.items()
     )
@@ -74,11 +78,11 @@ def _instructions(setup: ExampleSetup, *, has_other_token: bool) -> str:
     program = "trunkline" if is_in_path else shlex.quote(sys.argv[0])
     node_options = _node_options(setup, has_other_token=has_other_token)
     text = CONSOLE_HINT + COMMANDS_TO_TRY if setup.console_port else COMMANDS_TO_TRY
-    return text.format(setup=setup, program=program, node=node_options, stop=stop, failover=failover())
+    return text.format(setup=setup, program=program, node=node_options, stop=stop_commands, failover=failover())
 
 
 def _node_options(setup: ExampleSetup, *, has_other_token: bool) -> str:
-    """The options with which a command in the user's shell reaches this node, each after a space."""
+    """The options that a command in the user's shell needs to reach this node. Each is preceded by a space."""
     options = ""
     default_state = Path(os.environ.get("TRUNKLINE_STATE", ".trunkline"))
     if setup.state != default_state:

@@ -11,9 +11,11 @@ from typing import Any
 
 
 class Server(ThreadingTCPServer):
-    """A server that logs no error when a health check closes its connection, as many do after a pause.
+    """A server that does not log connection errors.
 
-    HTTPServer is not used, because it looks up the name of its address: that takes ten seconds if no resolver answers.
+    They are common after the server was paused, because health checks have given up and closed their connections.
+
+    HTTPServer is not used, because it looks up the name of its address, which takes ten seconds without a resolver.
     """
 
     allow_reuse_address = True
@@ -38,11 +40,11 @@ def main(address: str, port: str, name: str) -> None:
         def log_message(self, format: str, *args: object) -> None:
             """Logs no requests, because most are health checks."""
 
-    threading.Thread(target=_end_with_input, daemon=True).start()
+    threading.Thread(target=_exit_when_input_closes, daemon=True).start()
     Server((address, int(port)), Hello).serve_forever()
 
 
-def _end_with_input() -> None:
+def _exit_when_input_closes() -> None:
     sys.stdin.read()
     os._exit(0)
 

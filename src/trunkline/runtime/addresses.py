@@ -12,6 +12,6 @@ def machine_addresses() -> list[IPv4Address | IPv6Address]:
     addresses = []
     for adapter in ifaddr.get_adapters():
         for entry in adapter.ips:
-            text = entry.ip if isinstance(entry.ip, str) else entry.ip[0]  # IPv6 comes with flow info and scope
+            text = entry.ip if isinstance(entry.ip, str) else entry.ip[0]  # for IPv6: (address, flow info, scope)
             addresses.append(ip_address(text))
     return [address for address in dict.fromkeys(addresses) if not address.is_link_local]

@@ -1,9 +1,10 @@
-"""Where this process may connect: the permitted networks. Also recognises URLs on this machine, to which tokens may be
-sent without encryption.
+"""The networks to which this process may connect.
 
-Every user who may write a monitor or a contact group chooses what this machine connects to. So the networks are start
-options of the process, not documents. The metadata services of clouds, which give credentials to any program on the
-machine, are denied by default.
+Every user who may write a monitor or a contact group chooses what this machine connects to. So the permitted networks
+are start options of the process, and are not part of the configuration. The metadata services of clouds are denied by
+default, because they give credentials to any program on the machine.
+
+This module also recognises URLs that lead to this machine, to which tokens may be sent without encryption.
 """
 
 from __future__ import annotations
@@ -20,11 +21,11 @@ Network = IPv4Network | IPv6Network
 DENIED_BY_DEFAULT = (
     "169.254.0.0/16",  # link-local, with the metadata service of most clouds
     "fe80::/10",
-    "100.100.100.200/32",  # metadata services with addresses of their own: Alibaba Cloud,
-    "168.63.129.16/32",  # Azure,
-    "192.0.0.192/32",  # Oracle Cloud,
-    "fd00:ec2::254/128",  # Amazon,
-    "fd20:ce::254/128",  # and Google
+    "100.100.100.200/32",  # the metadata service of Alibaba Cloud
+    "168.63.129.16/32",  # the metadata service of Azure
+    "192.0.0.192/32",  # the metadata service of Oracle Cloud
+    "fd00:ec2::254/128",  # the metadata service of Amazon
+    "fd20:ce::254/128",  # the metadata service of Google
 )
 
 GROUPS = {
@@ -38,7 +39,7 @@ _NAT64 = ip_network("64:ff9b::/96")
 
 
 def read_networks(text: str) -> tuple[Network, ...]:
-    """The networks of a group, or the single network in a text such as 10.0.0.0/8. Raises ValueError."""
+    """The networks for a name in GROUPS, or the single network in a text such as 10.0.0.0/8. Raises ValueError."""
     text = text.strip()
     networks = GROUPS.get(text.lower(), (text,))
     return tuple(ip_network(network, strict=False) for network in networks)
@@ -46,7 +47,7 @@ def read_networks(text: str) -> tuple[Network, ...]:
 
 @dataclass(frozen=True, slots=True)
 class Destinations:
-    """The rules: the smallest network that contains an address decides.
+    """The networks that are allowed and denied. The smallest network that contains an address decides.
 
     A network that is in both `allowed` and `denied` is denied. An address that no rule covers is allowed.
     """
@@ -65,14 +66,17 @@ DEFAULT = Destinations()
 
 @lru_cache(65_536)
 def _network_that_denies(destinations: Destinations, address: str) -> Network | None:
-    for form in _forms(ip_address(address)):
-        if network := _denial(destinations, form):
+    for destination in _with_embedded_ipv4(ip_address(address)):
+        if network := _denying_network(destinations, destination):
             return network
     return None
 
 
-def _denial(destinations: Destinations, address: IPv4Address | IPv6Address) -> Network | None:
-    """The smallest network that contains the address, if it is denied. For equal networks, the later rule decides."""
+def _denying_network(destinations: Destinations, address: IPv4Address | IPv6Address) -> Network | None:
+    """The smallest listed network that contains the address, if that network is denied; otherwise None.
+
+    If the same network is in several lists, `denied` overrides `allowed`, which overrides the defaults.
+    """
     rules = (_DENIED_NETWORKS, True), (destinations.allowed, False), (destinations.denied, True)
     longest_prefix = 0
     denial = None
@@ -84,8 +88,11 @@ def _denial(destinations: Destinations, address: IPv4Address | IPv6Address) -> N
     return denial
 
 
-def _forms(address: IPv4Address | IPv6Address) -> Iterable[IPv4Address | IPv6Address]:
-    """The address, and the IPv4 address that packets to it reach: mapped (RFC 4291), 6to4, NAT64 (RFC 6052)."""
+def _with_embedded_ipv4(address: IPv4Address | IPv6Address) -> Iterable[IPv4Address | IPv6Address]:
+    """Yields the address, and then the IPv4 address that packets to it reach, if there is one.
+
+    IPv4-mapped (RFC 4291), 6to4 and NAT64 (RFC 6052) addresses have such an IPv4 address embedded.
+    """
     yield address
     if isinstance(address, IPv6Address):
         if embedded := address.ipv4_mapped or address.sixtofour:
@@ -95,11 +102,11 @@ def _forms(address: IPv4Address | IPv6Address) -> Iterable[IPv4Address | IPv6Add
 
 
 UNIX = "unix:"
-"""Begins the URL of a Unix socket."""
+"""The prefix of the URL of a Unix socket."""
 
 
 def is_local(url: str) -> bool:
-    """Whether a URL leads to this machine: then no proxy is used, and the token in the state folder may be sent."""
+    """Whether a URL leads to this machine. If so, no proxy is used, and the state folder's token may be sent."""
     try:
         host = urlsplit(url).hostname or ""
         return url.startswith(UNIX) or host == "localhost" or ip_address(host).is_loopback
@@ -108,12 +115,12 @@ def is_local(url: str) -> bool:
 
 
 def shown_url(url: str) -> str:
-    """The URL for messages: without a user name, a password and a query, which may be secret."""
+    """The URL as messages show it: without user name, password and query, because these may be secret."""
     if "@" not in url and "?" not in url:
         return url
     without_query = re.split("[?#]", url, maxsplit=1)[0]
-    scheme, separator, rest = without_query.rpartition("://")
-    _, _, without_user = rest.rpartition("@")
+    scheme, separator, after_scheme = without_query.rpartition("://")
+    _, _, without_user = after_scheme.rpartition("@")
     return f"{scheme}{separator}{without_user}"
 
 

@@ -1,4 +1,4 @@
-"""Sets up logging, as lines of text or JSON on standard error, and limits the lines that any client can cause."""
+"""Sets up logging to standard error, as text or JSON. Also limits how many log lines clients can cause."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from structlog.typing import EventDict, Processor, WrappedLogger
 log: Any = structlog.get_logger("trunkline")
 
 _BREAKS_A_LINE = re.compile(r"[\x00-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069]")
-"""Control characters, and those that end a line or reverse the text direction."""
+"""Control characters, and the Unicode characters that end a line or change the text direction."""
 
 WRITE_TIMEOUT_MS = 200
 """Milliseconds for which writing a line may block this process."""
@@ -33,15 +33,18 @@ QUERIES = "trunkline.queries"
 """The logger of the query log. Its lines are always JSON, and contain its name."""
 
 LIMIT_INTERVAL = 600.0
-"""Seconds during which `LogLimit` allows each line only once."""
+"""The length of an interval in seconds. `LogLimit` allows each line only once per interval."""
 
 MAX_LINES = 100
-"""Different lines that `LogLimit` allows in each interval."""
+"""The number of different lines that `LogLimit` allows per interval."""
 
 
 def set_up_logs(form: str) -> None:
-    """Configures structlog, and sends it what Python and libraries would print. `form` is "text" or "json"."""
-    stamp = structlog.processors.MaybeTimeStamper(fmt="iso", utc=True)
+    """Configures structlog, and redirects the warnings and errors of Python and of libraries to it.
+
+    `form` is "text" or "json".
+    """
+    add_timestamp = structlog.processors.MaybeTimeStamper(fmt="iso", utc=True)
     as_json: Processor = structlog.processors.JSONRenderer(ensure_ascii=False)
     as_text: Processor = structlog.dev.ConsoleRenderer(colors=sys.stderr.isatty(), pad_event_to=0)
     in_chosen_form = as_json if form == "json" else as_text
@@ -55,14 +58,14 @@ def set_up_logs(form: str) -> None:
         processors=[
             structlog.processors.add_log_level,
             _on_one_line,
-            stamp,
+            add_timestamp,
             structlog.processors.format_exc_info,
             render,
         ],
         logger_factory=_StandardError,
     )
     logging.lastResort = _LibraryLog(logging.WARNING)
-    for name in ("engineio.server", "socketio.server"):  # without a level, these add a handler of their own
+    for name in ("engineio.server", "socketio.server"):  # these libraries add their own handler unless a level is set
         logging.getLogger(name).setLevel(logging.ERROR)
     warnings.showwarning = lambda message, category, *_, **__: log.warning(f"{category.__name__}: {message}")
     threading.excepthook = lambda raised: log.error("internal error in a thread", exc_info=raised.exc_value)
@@ -87,7 +90,7 @@ class _LibraryLog(logging.Handler):
 
 
 class LogLimit:
-    """Limits how often lines are logged. `clock` is monotonic."""
+    """Limits how often lines are logged. `clock` returns monotonic time in seconds."""
 
     def __init__(self, clock: Callable[[], float] = time.monotonic) -> None:
         self._clock = clock
@@ -95,7 +98,7 @@ class LogLimit:
         self._logged: set[Hashable] = set()
 
     def allows(self, line: Hashable) -> bool:
-        """Whether to log this line now."""
+        """Whether this line may be logged now. If so, it counts as logged."""
         now = self._clock()
         if now >= self._until:
             self._until = now + LIMIT_INTERVAL
@@ -114,18 +117,20 @@ def _on_one_line(logger: WrappedLogger, method: str, event: EventDict) -> EventD
 
 
 class _StandardError:
-    """Writes to standard error. If that is not possible, the line is lost: a full disk, or a reader that hangs, must
-    not stop or delay the node."""
+    """Writes log lines to standard error.
+
+    A line that cannot be written is dropped, because a full disk or a stuck reader must not stop or delay the node.
+    """
 
     _timeout = WRITE_TIMEOUT_MS
-    """Shared by all loggers. After one timeout they do not wait again until standard error is ready."""
+    """Milliseconds to wait for standard error, shared by all loggers. After a timeout it is 0 until a write works."""
 
     def __init__(self, name: str = "trunkline") -> None:
         self.name = name
         self._is_journal = is_journal()
 
     def _write(self, priority: int, message: str) -> None:
-        prefix = f"<{priority}>" if self._is_journal else ""  # journald removes it: sd-daemon(3)
+        prefix = f"<{priority}>" if self._is_journal else ""  # journald reads the priority from it: see sd-daemon(3)
         text = "".join(f"{prefix}{line}\n" for line in message.split("\n"))
         with suppress(OSError):
             for start in range(0, len(text), MAX_WRITE_SIZE):
@@ -145,7 +150,10 @@ class _StandardError:
 
 
 def _is_ready(timeout: int) -> bool:
-    """Waits until standard error can be written. Returns False after `timeout` milliseconds, and True if unknown."""
+    """Waits until standard error can be written, and returns True. Returns False after `timeout` milliseconds.
+
+    If standard error has no file descriptor to wait for, it counts as ready.
+    """
     try:
         descriptor = sys.stderr.fileno()
     except OSError:

@@ -1,4 +1,4 @@
-"""What long-running processes keep in memory: settings of the garbage collector and the allocator, and last results."""
+"""Memory use of long-running processes: settings of the garbage collector and the allocator, and a one-entry cache."""
 
 from __future__ import annotations
 
@@ -19,23 +19,28 @@ documents would spend a third of its time on garbage collection."""
 
 
 M_MMAP_THRESHOLD = -3
-"""The option's number in glibc's malloc.h."""
+"""The number of this `mallopt` option in glibc's malloc.h."""
 
 
 LARGE_BLOCK_BYTES = 256 * 1024
-"""The size from which an allocated block gets memory pages of its own."""
+"""Allocated blocks of at least this size get memory pages of their own."""
 
 
 def collect_rarely() -> None:
-    """Makes garbage collection rare, at the start of any command. A command keeps what it loads until it exits, so
-    searching these objects again and again, and once more at the exit, would only take time."""
+    """Makes garbage collection rare, and skips it at exit. Call this at the start of any command.
+
+    A command keeps what it loads until it exits, so searching these objects for garbage would only waste time.
+    """
     gc.set_threshold(*GC_THRESHOLDS)
     atexit.register(gc.freeze)
 
 
 def tune_gc() -> None:
-    """Call this when all modules are loaded. Their objects are then ignored by the garbage collector; otherwise a full
-    collection would delay health checks by 0.1 s. Switches the garbage collector on, if it was off."""
+    """Sets up the garbage collector for a long-running process, and switches it on. Call this after all imports.
+
+    The collector then ignores the objects of the loaded modules. Otherwise a full collection would delay health checks
+    by 0.1 s.
+    """
     gc.freeze()
     gc.set_threshold(*GC_THRESHOLDS)
     gc.enable()
@@ -45,7 +50,7 @@ def ignore_present_objects() -> None:
     """Lets the garbage collector ignore all objects that exist now.
 
     Call this after creating very many long-lived objects, such as 100,000 documents. They are still freed when nothing
-    refers to them, unless they refer to each other.
+    refers to them, unless they are part of a reference cycle.
     """
     gc.freeze()
 
@@ -66,24 +71,27 @@ def gc_paused() -> Iterator[None]:
 
 
 def return_large_blocks() -> None:
-    """From now on the system gets the memory of a large block back when it is freed.
+    """Makes glibc return the memory of each large block to the system when the block is freed.
 
-    Without this, glibc raises the limit for such blocks up to 32 MiB, and keeps the memory of one line table for each
-    thread that ever wrote one. Call it before such blocks exist. Other C libraries ignore it.
+    By default, glibc raises its threshold for large blocks up to 32 MiB. It would then keep the memory of one line
+    table for each thread that ever wrote a table. Call this before large blocks are allocated. With other C libraries
+    it has no effect.
     """
     with suppress(AttributeError):
         ctypes.CDLL(None).mallopt(M_MMAP_THRESHOLD, LARGE_BLOCK_BYTES)
 
 
 class Latest(Generic[T]):
-    """Caches the last result for as long as its inputs are the same objects. Inputs are compared by identity, because
-    comparing their contents would take longer. Thread-safe."""
+    """Caches the last result for as long as its inputs are the same objects.
+
+    Inputs are compared by identity, because comparing their contents would take longer. The class is thread-safe.
+    """
 
     def __init__(self) -> None:
         self._cached: tuple[tuple[object, ...], T] | None = None
 
     def of(self, basis: tuple[object, ...], find: Callable[[], T]) -> T:
-        """The result of `find`, which is called only if an object in `basis` differs from the last call."""
+        """The result of `find`. `basis` has its inputs: if they are those of the last call, `find` is not called."""
         cached = self._cached
         if cached is not None:
             cached_basis, result = cached

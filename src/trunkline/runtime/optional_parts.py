@@ -1,4 +1,4 @@
-"""The parts that a node can be installed without: the web console and alerts."""
+"""The optional parts of an installation: the web console and alerts."""
 
 from __future__ import annotations
 

@@ -21,13 +21,16 @@ WRITE_RETRY_DELAY = 5.0
 
 
 async def restart_on_error(loop: Callable[[], Awaitable[None]], name: str) -> None:
-    """Runs a loop, and restarts it after errors. Raises only StoreUnreadable, if the store can no longer be read."""
+    """Runs a loop, and restarts it after errors.
+
+    The only error that is passed on is StoreUnreadable, which means that the store can no longer be read.
+    """
     while True:
         delay = RESTART_DELAY
         try:
             await loop()
         except StoreNotWritable:
-            delay = WRITE_RETRY_DELAY  # the check of the store reports it
+            delay = WRITE_RETRY_DELAY  # not logged here: the periodic store check reports failed writes
         except EntryUnreadable as error:
             log.error(f"{name} cannot continue, and is tried again in {delay:g} s: {error}")
         except StoreUnreadable:
@@ -38,7 +41,10 @@ async def restart_on_error(loop: Callable[[], Awaitable[None]], name: str) -> No
 
 
 def note_internal_error(work: str, error: Exception) -> Reason:
-    """Logs an internal error and returns it as a reason. For work on one object that must not stop work on others."""
+    """Logs an internal error and returns it as a reason.
+
+    Use it where an error in one object must not stop the processing of the others.
+    """
     log.error(f"internal error in {work}; everything else continues", exc_info=error)
     return internal_error(error)
 
@@ -51,5 +57,5 @@ async def uninterrupted(work: Coroutine[Any, Any, T]) -> T:
     except asyncio.CancelledError:
         await asyncio.wait({task})
         if not task.cancelled() and (error := task.exception()):
-            log.error("internal error in what was to be done before the end", exc_info=error)
+            log.error("internal error while finishing a task after cancellation", exc_info=error)
         raise

@@ -1,6 +1,6 @@
 """Runs blocking calls in threads, and decides which work may delay other work.
 
-Python runs one thread at a time: each additional thread that computes delays the event loop, and so health checks.
+Python runs one thread at a time. Each additional busy thread therefore delays the event loop, which runs health checks.
 """
 
 from __future__ import annotations
@@ -16,51 +16,55 @@ from typing import ParamSpec, TypeVar
 from weakref import WeakKeyDictionary
 
 SWITCH_INTERVAL = 0.0001
-"""Seconds for which a thread may compute while others wait; see sys.setswitchinterval(). With Python's default of 5 ms,
-health checks began a second late while documents were compiled in a thread (500 checks per second): each check waits
-several times."""
+"""Seconds for which a thread may compute while others wait; see sys.setswitchinterval().
+
+Each health check waits for its turn several times. With Python's default of 5 ms and 500 checks per second, checks
+began a second late while documents were compiled in a thread."""
 
 LOWEST_PRIORITY = 19
-"""See nice(1). On Linux each thread has a priority of its own."""
+"""The highest nice value; see nice(1). On Linux each thread has a priority of its own."""
 
 MAX_OBJECTS_IN_LOOP = 64
-"""Up to this many access domains or other documents are processed in the event loop."""
+"""Work on up to this many documents is done in the event loop. Work on more documents is done in a thread."""
 
 MAX_WAIT_FOR_OPERATIONS = 20.0
-"""Seconds that background work waits for operations."""
+"""The most seconds that background work waits for running operations; see `operation`."""
 
 MAX_WAIT_FOR_TURN = 5.0
-"""Seconds that background work waits for other background work, which may be writing to a disk that hangs."""
+"""The most seconds that background work waits for other background work, which may be stuck on a hanging disk."""
 
 P = ParamSpec("P")
 T = TypeVar("T")
 
 
 async def off_loop(work: Callable[[], T], count: int) -> T:
-    """Runs `work` in a thread if it processes many documents, so that it does not delay health checks."""
+    """Runs `work`, which processes `count` documents.
+
+    If they are many, it runs in a thread, so that it does not delay health checks.
+    """
     return await asyncio.to_thread(work) if count > MAX_OBJECTS_IN_LOOP else work()
 
 
 def in_daemon_thread(call: Callable[P, T], *args: P.args, **kwargs: P.kwargs) -> asyncio.Future[T]:
-    """Runs a call in a new thread. The future has its result or exception; RuntimeError if no thread can be started.
+    """Runs a call in a new thread. Returns a future with its result or exception.
 
-    Unlike the threads of asyncio.to_thread, these do not delay the exit of the process, and a call that hangs does not
-    block others.
+    The exception is RuntimeError if no thread can be started. Unlike the threads of asyncio.to_thread, such a thread
+    does not delay the exit of the process, and a call that hangs does not block other calls.
     """
     loop = asyncio.get_running_loop()
     future: asyncio.Future[T] = loop.create_future()
 
-    def settle(outcome: Callable[[], None]) -> None:
+    def settle(set_outcome: Callable[[], None]) -> None:
         if not future.cancelled():
-            outcome()
+            set_outcome()
 
     def run() -> None:
         try:
-            outcome = partial(future.set_result, call(*args, **kwargs))
+            set_outcome = partial(future.set_result, call(*args, **kwargs))
         except BaseException as error:
-            outcome = partial(future.set_exception, error)
+            set_outcome = partial(future.set_exception, error)
         with suppress(RuntimeError):  # the event loop is closed
-            loop.call_soon_threadsafe(settle, outcome)
+            loop.call_soon_threadsafe(settle, set_outcome)
 
     try:
         threading.Thread(target=run, name=f"daemon {getattr(call, '__name__', 'call')}", daemon=True).start()
@@ -70,7 +74,7 @@ def in_daemon_thread(call: Callable[P, T], *args: P.args, **kwargs: P.kwargs) ->
 
 
 def yield_to_other_threads() -> None:
-    """Gives the current thread the lowest priority. Use it for work that runs outside Python and is not awaited."""
+    """Gives the current thread the lowest priority. Use it for work in C code, such as SQLite, that nothing awaits."""
     with suppress(OSError):
         os.setpriority(os.PRIO_PROCESS, threading.get_native_id(), LOWEST_PRIORITY)
 
@@ -81,10 +85,10 @@ def favor_event_loop() -> None:
 
 
 async def is_set_within(event: asyncio.Event, seconds: float | None) -> bool:
-    """Whether the event is set within that time; None: waits as long as it takes.
+    """Waits for the event, and returns whether it was set in time. If `seconds` is None, there is no time limit.
 
-    In Python 3.11 asyncio.wait_for() loses a cancellation that comes at the same moment as the event, so that a loop
-    would never end.
+    asyncio.wait_for() is not used, because in Python 3.11 it loses a cancellation that comes at the same moment as the
+    event. A loop that waits with it would then never end.
     """
     try:
         async with asyncio.timeout(seconds):
@@ -94,12 +98,15 @@ async def is_set_within(event: asyncio.Event, seconds: float | None) -> bool:
 
 
 class _Turns:
-    """What background work in one event loop waits for: operations, and other background work."""
+    """The state that decides when background work may run in one event loop."""
 
     def __init__(self) -> None:
         self.operations = 0
+        """The number of running operations."""
         self.idle = asyncio.Event()
+        """Set while no operation is running."""
         self.turn = asyncio.Lock()
+        """Held by the background work that is running."""
         self.idle.set()
 
 
@@ -112,7 +119,7 @@ def _turns() -> _Turns:
 
 @contextmanager
 def operation() -> Iterator[None]:
-    """Background work waits until this context ends."""
+    """Marks the block as an operation: urgent work, for which `in_background` waits."""
     turns = _turns()
     turns.operations += 1
     turns.idle.clear()
@@ -125,8 +132,10 @@ def operation() -> Iterator[None]:
 
 
 async def in_background(work: Callable[P, T], *args: P.args, **kwargs: P.kwargs) -> T:
-    """Runs work in a thread after operations and other background work have ended, or after a limited time. Use it
-    for work that no client waits for, such as saving files."""
+    """Runs work in a thread, once all operations and other background work have ended or the wait has timed out.
+
+    Use it for work that no client waits for, such as saving files.
+    """
     turns = _turns()
     await is_set_within(turns.idle, MAX_WAIT_FOR_OPERATIONS)
     has_turn = False

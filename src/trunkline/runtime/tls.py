@@ -1,4 +1,4 @@
-"""The certificate of a server, which is read again when its file changes. Clients may need a certificate too."""
+"""The certificate of a server, which is read again when its file changes. Client certificates can be required."""
 
 from __future__ import annotations
 
@@ -16,18 +16,21 @@ from trunkline.runtime.logs import log
 from trunkline.runtime.tls_files import TlsFiles
 
 CHECK_INTERVAL = 1.0
-"""Seconds between two checks whether the files have changed."""
+"""Seconds between two checks for changed files."""
 
 EXPIRY_WARNING_DAYS = 7.0
-"""Days before its expiry at which a certificate should have been renewed."""
+"""A warning is reported from this many days before a certificate expires."""
 
 EXPIRY_WARNING_SHARE = 0.1
 """For short-lived certificates, the warning period is at most this share of their lifetime."""
 
 
 class _ReplaceableContext(ssl.SSLContext):
-    """The context that a listening server keeps. Each new connection uses `newest` instead, because a CA cannot be
-    removed from a context, and sessions that a former CA authenticated must not be resumed."""
+    """The context that a listening server keeps for its lifetime. It hands each new connection to the context `newest`.
+
+    Contexts are replaced instead of updated, because a CA cannot be removed from a context, and because sessions that
+    a former CA authenticated must not be resumed.
+    """
 
     newest: ssl.SSLContext
 
@@ -50,23 +53,27 @@ class Certificate:
             raise PrivilegeError(self._reason(error)) from None
 
     async def follow(self, report: Callable[[Reason | None], None]) -> None:
-        """Reads the files again whenever they change, until cancelled. Each second it calls `report` with their
-        problem, or with None."""
+        """Reads the files again whenever they change, until it is cancelled.
+
+        After each check, `report` is called with the problem of the certificate, or with None if there is no problem.
+        """
         path = self._files.certificate
-        begins, ends = await asyncio.to_thread(validity, path)
+        valid_from, valid_until = await asyncio.to_thread(validity, path)
         while True:
             await asyncio.sleep(CHECK_INTERVAL)
             try:
-                modified = self._modified()
-                if modified != self._modified_at:
+                modification_times = self._modified()
+                if modification_times != self._modified_at:
                     self.context.newest = self._load()
-                    changed = [str(file) for file, at in modified.items() if at != self._modified_at.get(file)]
-                    self._modified_at = modified
+                    changed = [
+                        str(file) for file, at in modification_times.items() if at != self._modified_at.get(file)
+                    ]
+                    self._modified_at = modification_times
                     log.info(f"new connections use the changed {' and '.join(changed)}")
-                    begins, ends = await asyncio.to_thread(validity, path)
-                warning_period = min(EXPIRY_WARNING_DAYS * 86_400, EXPIRY_WARNING_SHARE * (ends - begins))
-                ends_soon = time.time() > ends - warning_period
-                report(Reason("certificate_ends", path=str(path), at=ends) if ends_soon else None)
+                    valid_from, valid_until = await asyncio.to_thread(validity, path)
+                warning_period = min(EXPIRY_WARNING_DAYS * 86_400, EXPIRY_WARNING_SHARE * (valid_until - valid_from))
+                expires_soon = time.time() > valid_until - warning_period
+                report(Reason("certificate_ends", path=str(path), at=valid_until) if expires_soon else None)
             except (OSError, ssl.SSLError) as error:
                 report(Reason("certificate_not_read", error=self._reason(error)))
 

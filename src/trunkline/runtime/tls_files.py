@@ -1,4 +1,7 @@
-"""The files of a server's certificate. They are start options, which are read before the TLS modules are loaded."""
+"""The paths of a server's certificate files.
+
+They are not in tls.py, because start options are parsed before the TLS modules are loaded.
+"""
 
 from __future__ import annotations
 
@@ -8,8 +11,10 @@ from pathlib import Path
 
 @dataclass(frozen=True, slots=True)
 class TlsFiles:
-    """The certificate (a chain) and key of a server, both PEM. With `client_ca` only clients with a certificate of that
-    authority may connect."""
+    """The certificate chain and the private key of a server, both as PEM files.
+
+    If `client_ca` is set, only clients with a certificate from that authority may connect.
+    """
 
     certificate: Path
     key: Path

@@ -24,7 +24,7 @@ from trunkline.scenarios.scenario import (
 )
 
 CARRIERS: Mapping[str, str] = {"mobile": "Mobile", "telecom": "Telecom", "unicom": "Unicom"}
-"""The name of the pool for each carrier's line."""
+"""For the line of each carrier, the title that is used in the name of its pool."""
 
 
 class HealthCheckOnly(ServerScenario):
@@ -166,6 +166,7 @@ class ActiveActiveMultiIsp(ServerScenario):
         return _pools_by_line(servers, policy="weight")
 
     def _servers(self, title: str, centres: Sequence[Endpoints]) -> Sequence[Server]:
+        """The servers of one carrier in all data centres, each with the weight of its data centre."""
         centre_count = max(len(getattr(self, line)) for line in CARRIERS)
         weights = weights_for(centre_count, self.weights)
         servers = []
@@ -198,8 +199,8 @@ def read_scenario(code: str, data: Any) -> Scenario:
 def next_steps(scenario: Scenario, *, new_zone: bool, lines: Collection[str] = ()) -> tuple[str, ...]:
     """What the user should do next, with one sentence for each step.
 
-    `new_zone` says that the scenario has created its zone. `lines` are the lines on which there are locations, while
-    the setting `by_line` is still off.
+    `new_zone` says whether the scenario has created its zone. `lines` are the lines that have locations for health
+    checks. They are given only while the setting `by_line` is off, so that switching it on can be suggested.
     """
     key = scenario.key
     steps = []
@@ -210,8 +211,8 @@ def next_steps(scenario: Scenario, *, new_zone: bool, lines: Collection[str] = (
     if new_zone:
         servers = ", ".join(scenario.zone_nameservers)
         steps.append(f"the zone {scenario.zone} is new: delegate it to {servers} in the parent zone")
-        if missing := scenario.nameservers_without_address:
-            names = ", ".join(missing)
+        if servers_without_address := scenario.nameservers_without_address:
+            names = ", ".join(servers_without_address)
             steps.append(
                 f"add A records for {names} to the zone {scenario.zone}: resolvers answer SERVFAIL without them"
             )
@@ -221,7 +222,7 @@ def next_steps(scenario: Scenario, *, new_zone: bool, lines: Collection[str] = (
             f"there are locations on {' and '.join(carriers)}: with `by_line: true` in the settings, each carrier's "
             "users get only servers that their carrier reaches (this applies to all names)"
         )
-    target = scenario.name.replace("*", "any", 1)
+    target = scenario.name.replace("*", "any", 1)  # the target of a CNAME cannot be a wildcard
     steps.append(
         f"to use it for a name that is hosted elsewhere, add a record to its zone: www.shop.example. CNAME {target}. "
         "(the apex of a zone cannot have a CNAME: host that zone on trunkline, and use its name for the access domain)"

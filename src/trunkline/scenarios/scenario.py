@@ -1,6 +1,7 @@
-"""The base classes of preset scenarios: an access domain, and its zone if that is created too.
+"""The base classes of preset scenarios.
 
-The scenario `custom` creates nothing else. All other scenarios also create a monitor, addresses and pools.
+Every scenario creates an access domain, and optionally its zone. All scenarios except `custom` also create a monitor,
+addresses and pools.
 """
 
 from __future__ import annotations
@@ -24,14 +25,14 @@ EXAMPLE_NAME = "gtm.example.com"
 EXAMPLE_ZONE = "example.com"
 
 Integer = Annotated[int, Field(strict=True)]
-"""An integer. Its range is checked by the document that it goes into."""
+"""An integer without limits. Its range is checked later, by the document that gets the value."""
 
 
 class Scenario(Part):
     """The parameters of a scenario, and the documents that are created from them.
 
-    Without a name and addresses it creates a complete example with loopback addresses and a zone. Example values are
-    never combined with values of the user, who might not notice them.
+    If the user gives neither a name nor addresses, the scenario creates a complete example with loopback addresses and
+    a zone. Example addresses are never mixed with the user's values, because the user might not notice them.
     """
 
     code: ClassVar[str]
@@ -39,7 +40,7 @@ class Scenario(Part):
     servers: ClassVar[tuple[str, ...]] = ()
     """The names of the parameters with server addresses."""
     needs_all: ClassVar[bool] = True
-    """Whether all parameters in `servers` are required, or only one of them."""
+    """True if all parameters in `servers` are required; False if any one of them is enough."""
 
     name: DomainName = Field(EXAMPLE_NAME, description="the domain name; wildcards such as *.example.com are possible")
     type: RecordType = Field("A", description="record type; with CNAME all addresses are domain names")
@@ -66,10 +67,12 @@ class Scenario(Part):
             return {**example, **values}
         if not values.get("name"):
             raise ValueError("name is missing: it is required if you give addresses")
-        missing = [field for field in cls.servers if not values.get(field)]
-        if missing and cls.needs_all:
-            raise ValueError(f"{missing[0]} is missing: with a name, {_enumeration(cls.servers, 'and')} are required")
-        if missing and len(missing) == len(cls.servers):
+        missing_fields = [field for field in cls.servers if not values.get(field)]
+        if missing_fields and cls.needs_all:
+            raise ValueError(
+                f"{missing_fields[0]} is missing: with a name, {_enumeration(cls.servers, 'and')} are required"
+            )
+        if missing_fields and len(missing_fields) == len(cls.servers):
             raise ValueError(f"there are no addresses: with a name, give {_enumeration(cls.servers, 'or')}")
         without_examples = dict.fromkeys(cls.servers, ())
         return {**without_examples, **values}
@@ -91,7 +94,7 @@ class Scenario(Part):
 
     @classmethod
     def command(cls) -> str:
-        """The name of its command, after `trunkline scenario`."""
+        """The name of the scenario on the command line, as in `trunkline scenario active-standby`."""
         return cls.code.replace("_", "-")
 
     @property
@@ -106,7 +109,7 @@ class Scenario(Part):
 
     @property
     def _own_nameservers(self) -> tuple[str, ...]:
-        """The name servers inside the new zone, which needs address records for them."""
+        """The name servers whose names are inside the new zone. The zone needs address records for them."""
         return tuple(server for server in self.zone_nameservers if self.zone and self.zone in with_parents(server))
 
     @property
@@ -154,7 +157,7 @@ class Scenario(Part):
 Endpoints = tuple[Endpoint, ...]
 
 DEFAULT_INTERVAL = 10.0
-"""Seconds between checks. A monitor's own default is a minute, which makes a failover slow."""
+"""Seconds between checks in a scenario. The default of a monitor is a minute, which would make a failover slow."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -168,7 +171,7 @@ class Server:
 
 @dataclass(frozen=True, slots=True)
 class PoolPlan:
-    """A pool that the scenario creates, and the fields of the reference to it in the access domain."""
+    """A pool that the scenario creates. `reference` has the fields of the pool's entry in the access domain."""
 
     title: str
     servers: Sequence[Server]
@@ -206,7 +209,7 @@ class ServerScenario(Scenario):
 
     @model_validator(mode="after")
     def _pool_names_match_named_pools(self) -> Self:
-        """Two pools with the same name would become one."""
+        """Requires a different name for each pool, because two pools with the same name would become one."""
         titles = [plan.title for plan in self._non_empty_pools()]
         name_count = len(set(self.pool_names))
         if self.pool_names and name_count != len(titles):
@@ -232,17 +235,17 @@ class ServerScenario(Scenario):
         return {"policy": self.policy, "pools": pools}
 
     def backend_documents(self) -> tuple[Document, ...]:
-        """The monitor, each endpoint as one address, and the pools."""
-        names: dict[str, str] = {}
+        """The monitor, one address for each different endpoint, and the pools."""
+        name_by_endpoint: dict[str, str] = {}
         for plan in self.pools():
             for server in plan.servers:
-                names.setdefault(server.endpoint, self._prefixed(server.title))
+                name_by_endpoint.setdefault(server.endpoint, self._prefixed(server.title))
         monitor = self._prefixed("check")
         addresses = (
             build_document("addresses", name=name, endpoint=endpoint, monitors=[monitor], **self.address_fields)
-            for endpoint, name in names.items()
+            for endpoint, name in name_by_endpoint.items()
         )
-        pools = (self._pool(name, plan, names) for name, plan in self._named_pools())
+        pools = (self._pool(name, plan, name_by_endpoint) for name, plan in self._named_pools())
         return (self._monitor(monitor), *addresses, *pools)
 
     def _non_empty_pools(self) -> list[PoolPlan]:
@@ -262,7 +265,7 @@ class ServerScenario(Scenario):
             interval = max(DEFAULT_INTERVAL, self.timeout or 0.0)
         return build_document("monitors", name=name, protocol=self.protocol, interval=interval, **fields)
 
-    def _pool(self, name: str, plan: PoolPlan, names: Mapping[str, str]) -> Document:
+    def _pool(self, name: str, plan: PoolPlan, name_by_endpoint: Mapping[str, str]) -> Document:
         by_endpoint: dict[str, Server] = {}
         for server in plan.servers:
             by_endpoint.setdefault(server.endpoint, server)
@@ -272,7 +275,10 @@ class ServerScenario(Scenario):
             type=endpoint_type(plan.servers[0].endpoint),
             policy=plan.policy,
             judgement=self.judgement,
-            addresses=[{"address": names[server.endpoint], "weight": server.weight} for server in by_endpoint.values()],
+            addresses=[
+                {"address": name_by_endpoint[server.endpoint], "weight": server.weight}
+                for server in by_endpoint.values()
+            ],
         )
 
     def _prefixed(self, title: str) -> str:
@@ -284,13 +290,13 @@ def numbered_servers(title: str, endpoints: Iterable[str], weight: int = 1) -> l
     return [Server(f"{title} {number}", endpoint, weight) for number, endpoint in enumerate(endpoints, start=1)]
 
 
-def weights_for(number: int, weights: Sequence[Weight]) -> Sequence[Weight]:
-    """The weight of each data centre, by default 1; raises ValueError if the numbers differ."""
-    if weights and len(weights) != number:
+def weights_for(centre_count: int, weights: Sequence[Weight]) -> Sequence[Weight]:
+    """The weight of each data centre, by default 1. Raises ValueError if there is not one weight for each."""
+    if weights and len(weights) != centre_count:
         raise ValueError(
-            f"there are {len(weights)} weights for {number} data centres: give one per data centre, or none"
+            f"there are {len(weights)} weights for {centre_count} data centres: give one per data centre, or none"
         )
-    return weights or (1,) * number
+    return weights or (1,) * centre_count
 
 
 def build_document(section: str, **fields: Any) -> Document:
@@ -303,7 +309,7 @@ def build_document(section: str, **fields: Any) -> Document:
 
 
 def _enumeration(words: tuple[str, ...], conjunction: str) -> str:
-    """Words as in a sentence: "a, b and c"."""
+    """Joins words as in a sentence, such as "a, b and c"."""
     *others, last = words
     return f"{', '.join(others)} {conjunction} {last}" if others else last
 
@@ -323,7 +329,7 @@ def schema_of(model: type[Scenario]) -> dict[str, Any]:
 
 
 def _inlined(part: Any, models: dict[str, Any]) -> Any:
-    """Replaces references with their definitions. Keys next to a reference take precedence."""
+    """Replaces each `$ref` in a part of a schema with its definition. Keys next to a `$ref` override the definition."""
     if isinstance(part, list):
         return [_inlined(member, models) for member in part]
     if not isinstance(part, dict):
