@@ -1,7 +1,7 @@
 //! The additional section: addresses of hosts that other records name (RFC 1034 section 4.3.2, step 6), and the
 //! targets of service records (RFC 9460 section 4.1).
 
-use crate::snapshot::answer::Records;
+use crate::snapshot::records::Records;
 use crate::snapshot::zone::Zone;
 use crate::snapshot::Snapshot;
 use crate::wire::name::{is_within, Name};

@@ -2,7 +2,7 @@
 //!
 //! Each NSEC record covers only the queried name. If that name does not exist, the record has the type NXNAME.
 
-use crate::snapshot::answer::record_head;
+use crate::snapshot::records::record_head;
 use crate::snapshot::zone::Zone;
 use crate::snapshot::NameData;
 use crate::snapshot::Snapshot;

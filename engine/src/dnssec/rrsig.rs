@@ -3,8 +3,8 @@
 use std::borrow::Cow;
 
 use crate::dnssec::key::{Signature, SigningKey, ALGORITHM, SIGNATURE_LENGTH};
-use crate::snapshot::answer::record_head;
 use crate::snapshot::name_hash::NameHash;
+use crate::snapshot::records::record_head;
 use crate::wire::name::self_and_ancestors;
 use crate::wire::{kind, RECORD_HEAD_LENGTH};
 

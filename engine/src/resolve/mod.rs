@@ -18,7 +18,7 @@ mod subtrees;
 
 use crate::additional::{AdditionalSection, PlacedRecords};
 use crate::client::ClientAddress;
-use crate::snapshot::answer::Records;
+use crate::snapshot::records::Records;
 use crate::snapshot::zone::Zone;
 use crate::snapshot::{NameData, Snapshot};
 use crate::wire::name::{parent, Name};

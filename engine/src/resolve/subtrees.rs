@@ -2,7 +2,7 @@
 
 use crate::additional::{AdditionalSection, PlacedRecords};
 use crate::resolve::{NextName, Step, Walk};
-use crate::snapshot::answer::Records;
+use crate::snapshot::records::Records;
 use crate::wire::name::Name;
 use crate::wire::record::record_ttl;
 use crate::wire::response::Section;

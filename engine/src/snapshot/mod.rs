@@ -3,10 +3,12 @@
 
 pub mod answer;
 pub mod counter_slots;
+pub mod draw;
 pub mod format;
 pub mod name_hash;
 pub mod names;
 pub mod precomputed;
+pub mod records;
 mod shard;
 pub mod steered;
 pub mod zone;

@@ -304,7 +304,9 @@ impl Builder {
 mod tests {
     use super::*;
     use crate::rng::Rng;
-    use crate::snapshot::answer::{record_head, Draw, Group, Records};
+    use crate::snapshot::answer::Group;
+    use crate::snapshot::draw::Draw;
+    use crate::snapshot::records::{record_head, Records};
     use crate::wire::kind;
 
     /// An answer with `count` consecutive addresses.

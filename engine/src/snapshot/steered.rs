@@ -334,7 +334,8 @@ mod tests {
     use super::*;
     use crate::client_classes::ClientClasses;
     use crate::plan::{Plan, PlanInput};
-    use crate::snapshot::answer::{Answer, Draw};
+    use crate::snapshot::answer::Answer;
+    use crate::snapshot::draw::Draw;
     use crate::snapshot::precomputed::Builder;
     use crate::wire::kind;
 

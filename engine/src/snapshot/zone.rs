@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use crate::dnssec::key::SigningKey;
 use crate::error::Unreadable;
-use crate::snapshot::answer::Records;
 use crate::snapshot::names::Names;
+use crate::snapshot::records::Records;
 use crate::wire::kind;
 use crate::wire::name::{down_from, is_within, parent, self_and_ancestors};
 use crate::wire::record::record_ttl;

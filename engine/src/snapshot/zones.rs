@@ -178,7 +178,7 @@ mod tests {
 
     use super::*;
     use crate::dnssec::key::tests::key;
-    use crate::snapshot::answer::Records;
+    use crate::snapshot::records::Records;
     use crate::snapshot::zone::RecordSet;
 
     const ORIGIN: &[u8] = b"\x01a\x00";

@@ -2,8 +2,8 @@
 
 use crate::dnssec::key::SigningKey;
 use crate::error::Unreadable;
-use crate::snapshot::answer::Records;
 use crate::snapshot::format::reader::Reader;
+use crate::snapshot::records::Records;
 use crate::snapshot::zone::{RecordSet, Zone, ZoneNames};
 use crate::wire::kind;
 use crate::wire::name::Name;

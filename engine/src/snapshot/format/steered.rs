@@ -4,10 +4,12 @@ use std::sync::Arc;
 
 use crate::error::Unreadable;
 use crate::plan::Plan;
-use crate::snapshot::answer::{record_head, Answer, Draw, Group};
+use crate::snapshot::answer::{Answer, Group};
+use crate::snapshot::draw::Draw;
 use crate::snapshot::format::reader::Reader;
 use crate::snapshot::format::records::checked_rdata;
 use crate::snapshot::precomputed::Builder;
+use crate::snapshot::records::record_head;
 use crate::snapshot::steered::Steered;
 use crate::wire::kind;
 

@@ -1,0 +1,55 @@
+//! How a query selects from the groups of an answer, or from the members of a group.
+
+use crate::rng::Rng;
+
+/// How a query selects from a list.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Draw {
+    /// The whole list in order.
+    All,
+    /// The whole list, rotated by one for each query: the last item moves to the front.
+    Rotate,
+    /// One item by weight, with the running sums of the weights.
+    Weight(Box<[u64]>),
+}
+
+/// Where to start in a list, and how many items to take. After the last item comes the first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Span {
+    pub(super) start: usize,
+    pub(super) count: usize,
+}
+
+impl Span {
+    /// A whole list of this length, rotated by the number of earlier queries.
+    pub(super) fn rotated(length: usize, rotation: u32) -> Self {
+        let start = match rotation as usize % length.max(1) {
+            0 => 0,
+            rotated => length - rotated,
+        };
+        Self { start, count: length }
+    }
+}
+
+impl Draw {
+    /// Selects by weight, with one weight for each item of the list.
+    pub fn by_weight(weights: impl Iterator<Item = u32>) -> Self {
+        let sums = weights.scan(0u64, |sum, weight| {
+            *sum += u64::from(weight);
+            Some(*sum)
+        });
+        Self::Weight(sums.collect())
+    }
+
+    pub(super) fn select(&self, length: usize, rotation: u32, rng: &mut Rng) -> Span {
+        let (start, count) = match self {
+            Self::All => (0, length),
+            Self::Rotate => return Span::rotated(length, rotation),
+            Self::Weight(sums) => {
+                let point = rng.below(sums.last().copied().unwrap_or(0));
+                (sums.partition_point(|&sum| sum <= point), 1)
+            }
+        };
+        Span { start, count }
+    }
+}
