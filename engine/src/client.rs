@@ -3,6 +3,7 @@
 use std::net::IpAddr;
 
 use crate::ip::Ip;
+use crate::snapshot::sticky::ClientNetwork;
 
 /// The transport of a query.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -39,4 +40,11 @@ pub struct ClientAddress {
     pub sender: Ip,
     /// The first address of the client subnet; none if the query has no subnet or an empty one.
     pub subnet: Option<Ip>,
+}
+
+impl ClientAddress {
+    /// The network that selects a sticky answer. Unlike a line, it follows from a private client subnet too.
+    pub fn network(self) -> ClientNetwork {
+        ClientNetwork::of(self.subnet.unwrap_or(self.sender))
+    }
 }

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use crate::error::Unreadable;
 use crate::publish::Published;
+use crate::rng::mix;
 
 const ORIGIN: &[u8] = b"\x07example\x03com\x00";
 /// An answer with the response code SERVFAIL.
@@ -17,6 +18,7 @@ const PRIVATE: u32 = 0xFFFF_0000;
 ///
 /// `www` and the wildcard have addresses. `names` answers address queries with a CNAME to one of two names, in
 /// rotation. `to` is a steered CNAME to `www`. The second answer of `fails`, and of the CNAME `shut`, is SERVFAIL.
+/// `sticky` has addresses that are drawn by client network.
 pub fn example(ranges: u32) -> Result<Arc<Published>, Unreadable> {
     let mut steps = client_classes(ranges);
     steps.extend(zone());
@@ -33,6 +35,7 @@ pub fn example(ranges: u32) -> Result<Arc<Published>, Unreadable> {
     steps.extend(steered(b"to", 5, &[alias.clone(), alias.clone()]));
     steps.extend(steered(b"fails", 1, &[addresses[0].clone(), FAILURE.to_vec()]));
     steps.extend(steered(b"shut", 5, &[alias, FAILURE.to_vec()]));
+    steps.extend(steered(b"sticky", 1, &[sticky_pool(), sticky_pool()]));
     let published = Published::default();
     published.publish(&change_of(&steps), true)?;
     Ok(Arc::new(published))
@@ -112,6 +115,15 @@ fn pool(cname: bool, rdatas: &[impl AsRef<[u8]>]) -> Vec<u8> {
     for rdata in rdatas {
         answer.extend(rdata_of(rdata.as_ref()));
     }
+    answer
+}
+
+/// An answer with one pool of three addresses with the weight 1, which are drawn by client network.
+fn sticky_pool() -> Vec<u8> {
+    let mut answer = vec![0, 1, 0, 0, 4, 3, 0];
+    answer.extend([1u32; 3].into_iter().flat_map(u32::to_le_bytes));
+    answer.extend((1..=3).flat_map(|member| (mix(member) | 1).to_le_bytes()));
+    answer.extend((1..=3).flat_map(|member| rdata_of(&[192, 0, 3, member])));
     answer
 }
 

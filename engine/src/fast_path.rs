@@ -16,11 +16,14 @@ use crate::datagram::Datagram;
 use crate::ip::Ip;
 use crate::name_counters::NameCounters;
 use crate::outcome::Outcome;
+use crate::plan::Match;
 use crate::range_index::Candidates;
 use crate::snapshot::name_hash::NameHash;
 use crate::snapshot::steered::Steered;
+use crate::snapshot::sticky::ClientNetwork;
 use crate::snapshot::{ProbableEntry, Snapshot};
 use crate::wire::edns::{Subnet, MAX_UDP_PAYLOAD, MIN_UDP_PAYLOAD};
+use crate::wire::record::PrecomputedRecords;
 use crate::wire::response::QUESTION_POINTER;
 use crate::wire::{kind, option, rcode, CLASS_IN, QUESTION_AT};
 use crate::worker::Worker;
@@ -199,10 +202,50 @@ impl<'s> FastPath<'s> {
         if matched.is_private && query.has_subnet {
             return None;
         }
-        let records = steered.precomputed(matched)?;
+        match steered.precomputed(matched) {
+            Some(records) => query.write_response(steered, matched, records, snapshot, datagram, worker),
+            None if steered.drawn(matched)?.is_sticky() => {
+                query.write_sticky_response(steered, matched, snapshot, datagram, worker)
+            }
+            None => None,
+        }
+    }
+}
+
+impl SimpleQuery {
+    /// Answers with the records for the client's network. Never inlined, to keep the code for other answers small.
+    #[inline(never)]
+    fn write_sticky_response(
+        &self,
+        steered: &Steered,
+        mut matched: Match,
+        snapshot: &Snapshot,
+        datagram: &mut Datagram,
+        worker: &mut Worker,
+    ) -> Option<Outcome> {
+        let network = ClientNetwork::of(self.address);
+        let records = steered
+            .drawn(matched)?
+            .precomputed(network, steered.max_records())?;
+        matched.scope = matched.scope.max(network.prefix_length);
+        self.write_response(steered, matched, records, snapshot, datagram, worker)
+    }
+
+    /// Turns the query into a response with these records. Returns nothing, and changes nothing, if they are too large,
+    /// or if zone data changes the answer.
+    #[inline(always)]
+    fn write_response(
+        &self,
+        steered: &Steered,
+        matched: Match,
+        records: PrecomputedRecords<'_>,
+        snapshot: &Snapshot,
+        datagram: &mut Datagram,
+        worker: &mut Worker,
+    ) -> Option<Outcome> {
         let length = datagram.length() + records.length(QUESTION_POINTER.len());
         let buffer = &datagram.buffer;
-        let question_end = usize::from(query.question_end);
+        let question_end = usize::from(self.question_end);
         if length > usize::from(MIN_UDP_PAYLOAD)
             || !snapshot.is_unaffected_by_zones(steered, move || question_and_dnssec_ok(buffer, question_end))
         {
@@ -227,7 +270,7 @@ impl<'s> FastPath<'s> {
         *moved.first_chunk_mut()? = (OPT_START | payload_size | do_flag).to_be_bytes();
         // Clears the second byte of the flags.
         moved[OPT_FLAGS_AT + 1] = 0;
-        moved[SCOPE_AT] = if query.has_subnet { matched.scope } else { 0 };
+        moved[SCOPE_AT] = if self.has_subnet { matched.scope } else { 0 };
         datagram.set_response_length(length);
         Some(Outcome {
             steered: true,
@@ -269,7 +312,14 @@ mod tests {
 
     const HEADER: &[u8] = b"\x00\x07\x01\x00\x00\x01\x00\x00\x00\x00\x00";
     const ORIGIN: &[u8] = b"\x07eXample\x03com\x00";
-    const NAMES: [&[u8]; 5] = [b"\x03www", b"\x05names", b"\x02to", b"\x05fails", b"\x04mail"];
+    const NAMES: [&[u8]; 6] = [
+        b"\x03www",
+        b"\x06sticky",
+        b"\x05names",
+        b"\x02to",
+        b"\x05fails",
+        b"\x04mail",
+    ];
     /// What may follow the question: nothing, or an OPT record without options, with a client subnet or with a
     /// cookie.
     const OPTS: [&[u8]; 8] = [

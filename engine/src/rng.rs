@@ -22,15 +22,19 @@ impl Rng {
 
     /// A number from 0 up to, but not including, `bound`; 0 if the bound is 0.
     pub fn below(&mut self, bound: u64) -> u64 {
-        // The constants and shifts are those of the published algorithm.
         self.0 = self.0.wrapping_add(0x9E37_79B9_7F4A_7C15);
-        let mut z = self.0;
-        z = (z ^ (z >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
-        z = (z ^ (z >> 27)).wrapping_mul(0x94D0_49BB_1331_11EB);
-        z ^= z >> 31;
+        let z = mix(self.0);
         // Scales `z` to the bound without a division: the upper half of the product is below `bound`.
         ((u128::from(z) * u128::from(bound)) >> 64) as u64
     }
+}
+
+/// The output function of SplitMix64, with its published constants: each bit of the result depends on all bits of `z`.
+#[inline(always)]
+pub fn mix(mut z: u64) -> u64 {
+    z = (z ^ (z >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
+    z = (z ^ (z >> 27)).wrapping_mul(0x94D0_49BB_1331_11EB);
+    z ^ (z >> 31)
 }
 
 #[cfg(test)]

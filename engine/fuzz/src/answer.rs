@@ -4,12 +4,15 @@
 use crate::config::{number_of, target};
 use crate::name::{wire, Labels};
 use crate::steps::rdata;
+use crate::sticky;
 
 /// The answer for a client class.
 #[derive(Clone, Debug)]
 pub enum Answer {
     /// SERVFAIL.
     Failure,
+    /// NODATA, whatever records the zone has.
+    NoData,
     /// Groups of records, each with its selection and its size.
     Records(Draw, Vec<(Draw, u8)>),
     /// A CNAME to one of these names, with the selections of the answer and of its only group.
@@ -22,11 +25,12 @@ pub enum Draw {
     All,
     Rotate,
     Weight,
+    Sticky = 4,
 }
 
 impl Draw {
     fn of(number: u16) -> Self {
-        [Self::All, Self::Rotate, Self::Weight, Self::Rotate][usize::from(number % 4)]
+        [Self::All, Self::Rotate, Self::Weight, Self::Sticky][usize::from(number % 4)]
     }
 }
 
@@ -42,6 +46,7 @@ impl Answer {
         };
         let group = |bits: u16| (Draw::of(bits), [1, 2, 60, 0][usize::from(bits / 4 % 4)]);
         match number % 8 {
+            0 if draw == Draw::All => Self::NoData,
             0 => Self::Failure,
             1 => Self::Records(draw, Vec::new()),
             2 => Self::Names(draw, Draw::of(rest), names(3)),
@@ -55,7 +60,7 @@ impl Answer {
     /// All records that may be returned, by group. Each record shows which answer it belongs to.
     pub fn groups(&self, key: &(Labels, u16), number: usize) -> Vec<(Draw, Vec<Vec<u8>>)> {
         match self {
-            Self::Failure => Vec::new(),
+            Self::Failure | Self::NoData => Vec::new(),
             Self::Names(_, draw, names) => {
                 let names = names.iter().take(4).map(|name| wire(&target(*name))).collect();
                 vec![(*draw, names)]
@@ -68,6 +73,14 @@ impl Answer {
         }
     }
 
+    /// How a query selects from the groups.
+    pub fn draw(&self) -> Draw {
+        match self {
+            Self::Failure | Self::NoData => Draw::All,
+            Self::Records(draw, _) | Self::Names(draw, ..) => *draw,
+        }
+    }
+
     /// Whether the answer is a CNAME instead of the requested type.
     pub fn is_alias(&self, kind: u16) -> bool {
         kind == 5 || matches!(self, Self::Names(..))
@@ -77,15 +90,16 @@ impl Answer {
     pub fn bytes(&self, key: &(Labels, u16), number: usize) -> Vec<u8> {
         let draw = match self {
             Self::Failure => return vec![3, 0, 0],
+            Self::NoData => return vec![5, 0, 0],
             Self::Records(draw, _) | Self::Names(draw, ..) => *draw,
         };
         let groups = self.groups(key, number);
-        let mut bytes = list(draw, groups.len());
+        let mut bytes = list(draw, groups.len(), true);
         for (draw, data) in groups {
             let (_, kind) = *key;
             let is_pool_of_names = self.is_alias(kind) && kind != 5;
             bytes.push(u8::from(is_pool_of_names));
-            bytes.extend(list(draw, data.len()));
+            bytes.extend(list(draw, data.len(), false));
             data.iter().for_each(|data| bytes.extend(rdata(data)));
         }
         bytes
@@ -104,11 +118,14 @@ fn unique_data(key: &(Labels, u16), answer: usize, group: usize, count: u8) -> V
     (0..count).map(data_of).collect()
 }
 
-fn list(draw: Draw, count: usize) -> Vec<u8> {
+fn list(draw: Draw, count: usize, of_groups: bool) -> Vec<u8> {
     let mut bytes = vec![draw as u8];
     bytes.extend((count as u16).to_le_bytes());
-    if draw == Draw::Weight {
+    if matches!(draw, Draw::Weight | Draw::Sticky) {
         (0..count as u32).for_each(|member| bytes.extend((member + 1).to_le_bytes()));
+    }
+    if draw == Draw::Sticky {
+        (0..count).for_each(|member| bytes.extend(sticky::key(of_groups, member).to_le_bytes()));
     }
     bytes
 }

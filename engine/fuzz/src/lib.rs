@@ -16,3 +16,4 @@ pub mod name;
 pub mod query;
 pub mod reference_resolver;
 pub mod steps;
+pub mod sticky;

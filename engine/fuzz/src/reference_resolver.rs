@@ -7,6 +7,7 @@ use crate::config::{config_name, Config, Steered};
 use crate::invariants::Parsed;
 use crate::message::Record;
 use crate::name::{uncompressed, wire, Labels};
+use crate::sticky::{possible_winners, prefix_length};
 
 /// The largest number of steered records in a response.
 const MAX_RECORDS: usize = 50;
@@ -14,6 +15,9 @@ const MAX_RECORDS: usize = 50;
 const MAX_CHAIN_LENGTH: usize = 16;
 const CNAME: u16 = 5;
 const SOA: u16 = 6;
+
+/// How a query selects from the records of a pool, and their data.
+type Group = (Draw, Vec<Vec<u8>>);
 
 /// What follows after a name.
 enum Next {
@@ -159,8 +163,11 @@ impl<'w> ReferenceResolver<'w> {
         if matches!(answer, Answer::Failure) {
             return Some(Next::End(2));
         }
-        let groups = answer.groups(key, number);
-        let groups: Vec<_> = groups.into_iter().filter(|(_, data)| !data.is_empty()).collect();
+        if matches!(answer, Answer::NoData) {
+            self.denied = true;
+            return Some(Next::End(0));
+        }
+        let groups = self.for_network(answer.draw(), answer.groups(key, number));
         let all_data: Vec<Vec<u8>> = groups.iter().flat_map(|(_, data)| data.clone()).collect();
         if all_data.is_empty() {
             return None;
@@ -168,13 +175,13 @@ impl<'w> ReferenceResolver<'w> {
         if answer.is_alias(key.1) {
             return Some(self.alias(name, &all_data));
         }
-        let selected = |(draw, data): &(Draw, Vec<Vec<u8>>)| match draw {
-            Draw::Weight => 1,
+        let selected = |(draw, data): &Group| match draw {
+            Draw::Weight | Draw::Sticky => 1,
             _ => data.len(),
         };
         match answer {
             // Only one group is selected. The first record shows which.
-            Answer::Records(Draw::Weight, _) => {
+            Answer::Records(Draw::Weight | Draw::Sticky, _) => {
                 let first = &self.records.first().expect("one group in the answer").rdata;
                 let group = groups
                     .iter()
@@ -185,6 +192,27 @@ impl<'w> ReferenceResolver<'w> {
             _ => self.take(name, key.1, &all_data, groups.iter().map(selected).sum()),
         }
         Some(Next::End(0))
+    }
+
+    /// The groups that have records, without what sticky draws cannot give this client. Such draws lengthen the scope.
+    fn for_network(&mut self, draw: Draw, mut groups: Vec<Group>) -> Vec<Group> {
+        let client = self.subnet.unwrap_or(self.sender);
+        let mut indexes: Vec<usize> = (0..groups.len())
+            .filter(|&index| !groups[index].1.is_empty())
+            .collect();
+        let is_sticky = |&index: &usize| draw == Draw::Sticky || groups[index].0 == Draw::Sticky;
+        if indexes.iter().any(is_sticky) {
+            self.scope = self.scope.max(prefix_length(client));
+        }
+        if draw == Draw::Sticky {
+            indexes = possible_winners(client, true, &indexes);
+        }
+        for (_, data) in groups.iter_mut().filter(|(draw, _)| *draw == Draw::Sticky) {
+            let members: Vec<usize> = (0..data.len()).collect();
+            let winners = possible_winners(client, false, &members);
+            *data = winners.iter().map(|&winner| data[winner].clone()).collect();
+        }
+        indexes.iter().map(|&index| groups[index].clone()).collect()
     }
 
     /// A CNAME to one of these targets. The chain continues unless the query asks for the CNAME itself.

@@ -182,12 +182,14 @@ fn prove<'a>(
     if !request.compact_ok {
         resolution.code = rcode::NOERROR;
     }
+    let soa = parts[authority].set.records.first();
+    let record = soa.and_then(|soa| nsec(soa, name.as_wire(), &types));
     let mut section = Section::Authority;
     if asks_for_proof(request.kind, resolution) {
         parts.remove(authority);
         section = Section::Answer;
     }
-    if let Some(record) = nsec(zone, name.as_wire(), &types) {
+    if let Some(record) = record {
         let mut proof = Part::added(section, name, usize::from(name_at), vec![record.into()], zone);
         proof.is_hidden = section == Section::Answer && request.kind == kind::RRSIG;
         parts.push(proof);
@@ -215,7 +217,10 @@ fn delegation_signer(snapshot: &Snapshot, owner: Name, owner_at: usize) -> Optio
     }
     let records = match zone.node(cut)?.find(kind::DS) {
         Some(records) => records.iter().map(Cow::from).collect(),
-        None => vec![nsec(zone, cut, &[kind::NS, kind::RRSIG, kind::NSEC])?.into()],
+        None => {
+            let soa = zone.soa_for_negatives().iter().next()?;
+            vec![nsec(soa, cut, &[kind::NS, kind::RRSIG, kind::NSEC])?.into()]
+        }
     };
     Some(Part::added(Section::Authority, owner, owner_at, records, zone))
 }

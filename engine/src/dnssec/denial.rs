@@ -57,11 +57,10 @@ fn types_of(data: NameData<'_>, queried_kind: u16) -> Vec<u16> {
 /// The types of a name that does not exist.
 pub const NO_NAME: [u16; 3] = [kind::RRSIG, kind::NSEC, kind::NXNAME];
 
-/// An NSEC record without its owner name. Its TTL is that of negative answers (RFC 9077).
+/// An NSEC record without its owner name. Its TTL is that of the `soa` record in the same response (RFC 9077).
 ///
 /// Returns nothing if no name follows `name`, which is possible only for names of 254 or 255 bytes.
-pub fn nsec(zone: &Zone, name: &[u8], types: &[u16]) -> Option<Vec<u8>> {
-    let soa = zone.soa_for_negatives().iter().next()?;
+pub fn nsec(soa: &[u8], name: &[u8], types: &[u16]) -> Option<Vec<u8>> {
     let ttl = record_ttl(soa.first_chunk()?);
     let mut rdata = next_name(name)?.as_wire().to_vec();
     rdata.extend(bitmap(types));

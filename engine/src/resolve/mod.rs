@@ -253,12 +253,15 @@ impl<'w> Walk<'w, '_> {
     /// Answers a query of type ANY. One record set of the name is enough (RFC 8482 section 4.1).
     fn answer_any(&mut self, step: &Step<'w, '_>, data: NameData<'w>) -> NextName {
         let all_steered = data.steered.into_iter().flat_map(|node| node.iter());
+        let mut denied_kinds = Vec::new();
         for steered in all_steered.filter(|steered| steered.kind() != kind::CNAME) {
-            if self.answer_steered(step, steered).is_some() {
+            if self.is_denied(steered) {
+                denied_kinds.push(steered.kind());
+            } else if self.answer_steered(step, steered).is_some() {
                 return None;
             }
         }
-        match data.zone_node.and_then(|node| node.any()) {
+        match data.zone_node.and_then(|node| node.any_but(&denied_kinds)) {
             Some(set) => self.answer_fixed(step, set.kind, &set.records),
             None => {
                 self.deny(step);
@@ -297,11 +300,21 @@ impl<'w> Walk<'w, '_> {
     /// Gives a negative answer: adds the SOA record, whose TTL says how long the answer may be cached
     /// (RFC 2308).
     fn deny(&mut self, step: &Step<'w, '_>) {
-        let zone = step.zone;
-        self.count_as(step, zone.origin().len());
+        self.deny_with(step, step.zone.soa_for_negatives().iter());
+    }
+
+    /// Gives a negative answer that may be cached for at most `ttl` seconds, because records can return at any time.
+    fn deny_briefly(&mut self, step: &Step<'w, '_>, ttl: u32) {
+        let soa: Vec<Vec<u8>> = step.zone.soa_for_negatives().with_max_ttl(ttl).collect();
+        self.deny_with(step, soa.iter().map(Vec::as_slice));
+    }
+
+    #[inline(always)]
+    fn deny_with<'s>(&mut self, step: &Step<'w, '_>, soa: impl Iterator<Item = &'s [u8]>) {
+        let origin = step.zone.origin();
+        self.count_as(step, origin.len());
         self.resolution.denied_at = Some(step.at as u16);
-        let owner = step.owner_above(zone.origin());
         self.response
-            .require(Section::Authority, owner, zone.soa_for_negatives().iter());
+            .require(Section::Authority, step.owner_above(origin), soa);
     }
 }

@@ -1,8 +1,10 @@
 //! Answers from a steered name: the records that are selected for the client, or a CNAME in their place.
 
 use crate::resolve::{NextName, Step, Walk};
+use crate::snapshot::answer::{Answer, Negative};
 use crate::snapshot::precomputed::Selected;
 use crate::snapshot::steered::Steered;
+use crate::snapshot::sticky::ClientNetwork;
 use crate::snapshot::NameData;
 use crate::wire::response::Section;
 use crate::wire::{kind, rcode};
@@ -26,17 +28,31 @@ impl<'w> Walk<'w, '_> {
                 let start = self.response.require_precomputed(step.owner(), records);
                 (start, false)
             }
-            Selected::Draw(answer) if answer.fails() => {
-                self.fail(step);
-                return Some(None);
-            }
             Selected::Draw(answer) => {
-                let rng = &mut self.worker.rng;
-                let selection = answer.select(rotation as u32, rng)?;
-                let max_records = if selection.cname { 1 } else { steered.max_records() };
-                let records = selection.records(max_records, rng);
-                let start = self.response.require(Section::Answer, step.owner(), records);
-                (start, selection.cname)
+                let mut network = ClientNetwork::default();
+                let mut precomputed = None;
+                if answer.is_sticky() {
+                    network = self.client.network();
+                    self.resolution.scope = self.resolution.scope.max(network.prefix_length);
+                    precomputed = answer.precomputed(network, steered.max_records());
+                }
+                if let Some(negative) = answer.negative() {
+                    self.answer_negative(step, negative);
+                    return Some(None);
+                }
+                if let Some(records) = precomputed {
+                    let start = self
+                        .response
+                        .require_precomputed(step.owner(), records.rotated(rotation));
+                    (start, false)
+                } else {
+                    let rng = &mut self.worker.rng;
+                    let selection = answer.select(rotation as u32, network, rng)?;
+                    let max_records = if selection.cname { 1 } else { steered.max_records() };
+                    let records = selection.records(max_records, rng);
+                    let start = self.response.require(Section::Answer, step.owner(), records);
+                    (start, selection.cname)
+                }
             }
         };
         self.resolution.steered |= start.is_some();
@@ -81,6 +97,22 @@ impl<'w> Walk<'w, '_> {
     fn may_answer_with_cname(&self, step: &Step<'w, '_>, data: NameData<'w>) -> bool {
         let is_cut = data.zone_node.is_some_and(|node| node.find(kind::NS).is_some());
         !is_cut && !self.snapshot.hosts(step.name.as_wire()) && !kind::coexists_with_cname(self.kind)
+    }
+
+    /// Whether this client gets NODATA for the type of `steered`. A response that depends on it has the same scope.
+    pub(super) fn is_denied(&mut self, steered: &Steered) -> bool {
+        let matched = steered.find_for_client(self.client);
+        self.resolution.scope = self.resolution.scope.max(matched.scope);
+        let negative = steered.drawn(matched).and_then(Answer::negative);
+        matches!(negative, Some(Negative::NoData { .. }))
+    }
+
+    #[cold]
+    fn answer_negative(&mut self, step: &Step<'w, '_>, negative: Negative) {
+        match negative {
+            Negative::Failure => self.fail(step),
+            Negative::NoData { ttl } => self.deny_briefly(step, ttl),
+        }
     }
 
     /// Answers with SERVFAIL. The CNAMEs that led to this name stay in the response (RFC 6604 section 3).

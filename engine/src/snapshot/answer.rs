@@ -6,6 +6,8 @@ use std::ops::Range;
 use crate::rng::Rng;
 use crate::snapshot::draw::{Draw, Span};
 use crate::snapshot::records::{split_records, Records};
+use crate::snapshot::sticky::ClientNetwork;
+use crate::wire::record::PrecomputedRecords;
 
 /// The records of one pool.
 #[derive(Debug)]
@@ -18,6 +20,8 @@ pub struct Group {
     pub cname: bool,
     /// The records of each member, if a query gets one member. Empty if each record is a member.
     members: Box<[Member]>,
+    /// In a sticky answer: the data of the records, for copying them. Empty if they cannot be copied.
+    data: Box<[u8]>,
 }
 
 /// The records of a member of a group.
@@ -25,7 +29,8 @@ pub struct Group {
 struct Member {
     /// Where they are in the bytes of the group's records.
     bytes: Range<usize>,
-    count: usize,
+    /// Their indexes among the group's records.
+    indexes: Range<usize>,
 }
 
 impl Group {
@@ -36,20 +41,23 @@ impl Group {
             records,
             cname,
             members: Box::default(),
+            data: Box::default(),
         }
     }
 
     /// A group of which a query gets all records of one member. `sizes` has the number of records of each member.
     pub fn of_members(draw: Draw, records: Records, sizes: &[u16]) -> Self {
         let mut lengths = records.iter().map(<[u8]>::len);
-        let mut end = 0;
+        let mut bytes = 0..0;
+        let mut indexes = 0..0;
         let members = sizes.iter().map(move |&size| {
             let count = usize::from(size);
-            let start = end;
-            end += lengths.by_ref().take(count).sum::<usize>();
+            let length: usize = lengths.by_ref().take(count).sum();
+            bytes = bytes.end..bytes.end + length;
+            indexes = indexes.end..indexes.end + count;
             Member {
-                bytes: start..end,
-                count,
+                bytes: bytes.clone(),
+                indexes: indexes.clone(),
             }
         });
         Self {
@@ -60,16 +68,55 @@ impl Group {
 
     /// The records for one query. The records of a member rotate.
     #[inline(always)]
-    fn select<'a>(&'a self, rotation: u32, rng: &mut Rng) -> impl Iterator<Item = &'a [u8]> + use<'a> {
+    fn select<'a>(
+        &'a self,
+        rotation: u32,
+        network: ClientNetwork,
+        rng: &mut Rng,
+    ) -> impl Iterator<Item = &'a [u8]> + use<'a> {
         let mut bytes = &self.records.bytes[..];
-        let mut span = self.draw.select(self.records.count(), rotation, rng);
+        let mut span = self.draw.select(self.records.count(), rotation, network, rng);
         if let Some(member) = self.members.get(span.start) {
             bytes = &bytes[member.bytes.clone()];
-            span = Span::rotated(member.count, rotation);
+            span = Span::rotated(member.indexes.len(), rotation);
         }
         let from_start = split_records(bytes).skip(span.start);
         from_start.chain(split_records(bytes)).take(span.count)
     }
+
+    /// The records for this network before rotation, if they only have to be copied.
+    #[inline(always)]
+    fn precomputed(&self, network: ClientNetwork, max_count: usize) -> Option<PrecomputedRecords<'_>> {
+        let all = 0..self.records.count();
+        let (indexes, rotates) = match &self.draw {
+            _ if self.data.is_empty() => return None,
+            Draw::Weight(_) => return None,
+            Draw::All => (all, false),
+            Draw::Rotate => (all, true),
+            Draw::Sticky(members) => {
+                let winner = members.winner(network);
+                let member = self.members.get(winner);
+                (
+                    member.map_or(winner..winner + 1, |member| member.indexes.clone()),
+                    true,
+                )
+            }
+        };
+        let head = self.records.bytes.first_chunk()?;
+        PrecomputedRecords::new(head, &self.data, indexes, rotates, max_count)
+    }
+}
+
+/// A response that has no records on purpose.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Negative {
+    /// The response code SERVFAIL.
+    Failure,
+    /// NODATA, even if the zone has records of the name and type.
+    NoData {
+        /// The longest time for which it may be cached, in seconds.
+        ttl: u32,
+    },
 }
 
 /// The answer for a client class.
@@ -77,7 +124,8 @@ impl Group {
 pub struct Answer {
     draw: Draw,
     groups: Box<[Group]>,
-    fails: bool,
+    negative: Option<Negative>,
+    is_sticky: bool,
     /// Two groups contain the same record, and one response takes records from both.
     overlaps: bool,
 }
@@ -86,24 +134,56 @@ impl Answer {
     /// Each group has at least one record. No groups mean no answer.
     pub fn new(draw: Draw, groups: Box<[Group]>) -> Self {
         Self {
-            overlaps: !matches!(draw, Draw::Weight(_)) && overlap(&groups),
+            overlaps: !draw.is_weighted() && overlap(&groups),
             draw,
             groups,
-            fails: false,
+            negative: None,
+            is_sticky: false,
         }
     }
 
-    /// An answer with the response code SERVFAIL.
-    pub fn failure() -> Self {
+    /// An answer that is SERVFAIL or NODATA.
+    pub fn without_records(negative: Negative) -> Self {
         Self {
-            fails: true,
+            negative: Some(negative),
             ..Self::new(Draw::All, Box::default())
         }
     }
 
-    /// Whether the response code is SERVFAIL.
-    pub fn fails(&self) -> bool {
-        self.fails
+    /// Makes the answer valid for one client network only. Only then may its lists have sticky draws.
+    pub fn make_sticky(&mut self) {
+        self.is_sticky = true;
+        for group in self.groups.iter_mut().filter(|group| !group.cname) {
+            group.data = group.records.uniform_data().unwrap_or_default();
+        }
+    }
+
+    /// Whether the answer is valid for one client network only.
+    #[inline(always)]
+    pub fn is_sticky(&self) -> bool {
+        self.is_sticky
+    }
+
+    /// Whether the groups, or the members of a group, are drawn by network.
+    pub fn has_sticky_draw(&self) -> bool {
+        let is_sticky = |draw: &Draw| matches!(draw, Draw::Sticky(_));
+        is_sticky(&self.draw) || self.groups.iter().any(|group| is_sticky(&group.draw))
+    }
+
+    /// SERVFAIL or NODATA, if the answer is one of these.
+    pub fn negative(&self) -> Option<Negative> {
+        self.negative
+    }
+
+    /// The records of a sticky answer for this network before rotation, if they only have to be copied.
+    #[inline(always)]
+    pub fn precomputed(&self, network: ClientNetwork, max_count: usize) -> Option<PrecomputedRecords<'_>> {
+        let group = match (&self.draw, &*self.groups) {
+            (_, [only]) => only,
+            (Draw::Sticky(members), groups) => groups.get(members.winner(network))?,
+            _ => return None,
+        };
+        group.precomputed(network, max_count)
     }
 
     /// Whether there are no records.
@@ -127,8 +207,8 @@ impl Answer {
     }
 
     /// Selects records for a query. `rotation` counts the earlier queries. Returns nothing if the answer is empty.
-    pub fn select(&self, rotation: u32, rng: &mut Rng) -> Option<Selection<'_>> {
-        let span = self.draw.select(self.groups.len(), rotation, rng);
+    pub fn select(&self, rotation: u32, network: ClientNetwork, rng: &mut Rng) -> Option<Selection<'_>> {
+        let span = self.draw.select(self.groups.len(), rotation, network, rng);
         // If the groups rotate, their records advance only once per full round of the groups. So each record
         // comes first equally often.
         let inner_rotation = match self.draw {
@@ -140,6 +220,7 @@ impl Answer {
             answer: self,
             span,
             inner_rotation,
+            network,
             cname: first.cname,
         })
     }
@@ -160,6 +241,7 @@ pub struct Selection<'a> {
     answer: &'a Answer,
     span: Span,
     inner_rotation: u32,
+    network: ClientNetwork,
     /// The response has a single CNAME and nothing else, because a name with a CNAME can have no other
     /// records (RFC 2181 section 10.1).
     pub cname: bool,
@@ -175,6 +257,7 @@ impl<'a> Selection<'a> {
     ) -> impl Iterator<Item = &'a [u8]> + use<'a, 'c> {
         let span = self.span;
         let rotation = self.inner_rotation;
+        let network = self.network;
         let cname = self.cname;
         let groups = &self.answer.groups;
         let overlaps = self.answer.overlaps;
@@ -182,7 +265,7 @@ impl<'a> Selection<'a> {
         (0..span.count)
             .map(move |step| &groups[(span.start + step) % groups.len()])
             .filter(move |group| group.cname == cname)
-            .flat_map(move |group| group.select(rotation, rng))
+            .flat_map(move |group| group.select(rotation, network, rng))
             .filter(move |record| {
                 if !overlaps {
                     return true;
@@ -210,7 +293,9 @@ mod tests {
 
     fn selection(answer: &Answer, rotation: u32) -> Vec<u8> {
         let mut rng = Rng::from_seed(u64::from(rotation));
-        let selection = answer.select(rotation, &mut rng).unwrap();
+        let selection = answer
+            .select(rotation, ClientNetwork::default(), &mut rng)
+            .unwrap();
         selection.records(50, &mut rng).map(|record| record[13]).collect()
     }
 
@@ -236,7 +321,7 @@ mod tests {
         let mut rng = Rng::from_seed(2);
         let mut seen = [0; 3];
         for _ in 0..4000 {
-            seen[draw.select(3, 0, &mut rng).start] += 1;
+            seen[draw.select(3, 0, ClientNetwork::default(), &mut rng).start] += 1;
         }
         assert!(seen[1] == 0 && (900..1100).contains(&seen[0]), "{seen:?}");
     }
@@ -260,7 +345,7 @@ mod tests {
     #[test]
     fn an_answer_without_groups_selects_nothing() {
         assert!(Answer::new(Draw::Rotate, [].into())
-            .select(0, &mut Rng::from_seed(1))
+            .select(0, ClientNetwork::default(), &mut Rng::from_seed(1))
             .is_none());
     }
 
@@ -270,7 +355,7 @@ mod tests {
         names.cname = true;
         let answer = Answer::new(Draw::All, [names, group(Draw::All, &[3])].into());
         let mut rng = Rng::from_seed(1);
-        let selection = answer.select(0, &mut rng).unwrap();
+        let selection = answer.select(0, ClientNetwork::default(), &mut rng).unwrap();
         assert!(selection.cname);
         assert_eq!(selection.records(1, &mut rng).count(), 1);
     }

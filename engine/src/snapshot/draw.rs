@@ -1,6 +1,7 @@
 //! How a query selects from the groups of an answer, or from the members of a group.
 
 use crate::rng::Rng;
+use crate::snapshot::sticky::{ClientNetwork, Rendezvous};
 
 /// How a query selects from a list.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -11,6 +12,8 @@ pub enum Draw {
     Rotate,
     /// One item by weight, with the running sums of the weights.
     Weight(Box<[u64]>),
+    /// One item by weight, always the same for a client network.
+    Sticky(Rendezvous),
 }
 
 /// Where to start in a list, and how many items to take. After the last item comes the first.
@@ -41,7 +44,13 @@ impl Draw {
         Self::Weight(sums.collect())
     }
 
-    pub(super) fn select(&self, length: usize, rotation: u32, rng: &mut Rng) -> Span {
+    /// Whether a query gets one item.
+    pub fn is_weighted(&self) -> bool {
+        matches!(self, Self::Weight(_) | Self::Sticky(_))
+    }
+
+    #[inline(always)]
+    pub(super) fn select(&self, length: usize, rotation: u32, network: ClientNetwork, rng: &mut Rng) -> Span {
         let (start, count) = match self {
             Self::All => (0, length),
             Self::Rotate => return Span::rotated(length, rotation),
@@ -49,6 +58,7 @@ impl Draw {
                 let point = rng.below(sums.last().copied().unwrap_or(0));
                 (sums.partition_point(|&sum| sum <= point), 1)
             }
+            Self::Sticky(members) => (members.winner(network), 1),
         };
         Span { start, count }
     }

@@ -11,6 +11,7 @@ pub mod precomputed;
 pub mod records;
 mod shard;
 pub mod steered;
+pub mod sticky;
 pub mod zone;
 mod zones;
 

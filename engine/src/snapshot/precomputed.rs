@@ -103,7 +103,16 @@ impl Precomputed {
 
     /// Whether this answer is a CNAME in place of the requested type.
     pub fn is_alias(&self, number: u16) -> bool {
-        matches!(self, Self::Heap(heap) if heap.drawn(number).is_some_and(Answer::is_alias))
+        self.drawn(number).is_some_and(Answer::is_alias)
+    }
+
+    /// This answer, unless it is empty or its records only have to be copied.
+    #[inline(always)]
+    pub fn drawn(&self, number: u16) -> Option<&Answer> {
+        match self {
+            Self::Inline(_) => None,
+            Self::Heap(heap) => heap.drawn(number),
+        }
     }
 
     /// Selects at most `max_count` records for a query, by the number of earlier queries.
@@ -212,16 +221,22 @@ pub struct Builder {
 impl Builder {
     /// Adds the next answer of the name.
     pub fn add(&mut self, answer: Answer) {
-        if answer.is_empty() && !answer.fails() {
+        if answer.is_sticky() {
+            self.add_drawn(answer);
+        } else if answer.is_empty() && answer.negative().is_none() {
             self.slots.push(Slot::Data {
                 first: self.records(),
                 count: 0,
                 rotated: false,
             });
         } else if self.add_if_simple(&answer).is_none() {
-            self.slots.push(Slot::Draw(self.drawn.len() as u32));
-            self.drawn.push(answer);
+            self.add_drawn(answer);
         }
+    }
+
+    fn add_drawn(&mut self, answer: Answer) {
+        self.slots.push(Slot::Draw(self.drawn.len() as u32));
+        self.drawn.push(answer);
     }
 
     /// Adds an answer whose records only have to be copied. Returns nothing, and adds nothing, for other answers.
@@ -307,6 +322,7 @@ mod tests {
     use crate::snapshot::answer::Group;
     use crate::snapshot::draw::Draw;
     use crate::snapshot::records::{record_head, Records};
+    use crate::snapshot::sticky::ClientNetwork;
     use crate::wire::kind;
 
     /// An answer with `count` consecutive addresses.
@@ -326,7 +342,7 @@ mod tests {
             }
             Selected::Draw(answer) => {
                 let mut rng = Rng::from_seed(1);
-                let selection = answer.select(0, &mut rng).unwrap();
+                let selection = answer.select(0, ClientNetwork::default(), &mut rng).unwrap();
                 selection
                     .records(50, &mut rng)
                     .for_each(|record| out.extend_from_slice(record));

@@ -1,7 +1,7 @@
 //! Record sets as the bytes that responses contain.
 
 use crate::error::Unreadable;
-use crate::wire::record::{data_length, RecordHead};
+use crate::wire::record::{data_length, record_ttl, RecordHead};
 use crate::wire::{CLASS_IN, RECORD_HEAD_LENGTH};
 
 /// Records of one type as bytes: type, class, TTL, length and data. Only the owner name is missing.
@@ -36,6 +36,26 @@ impl Records {
     /// The bytes of each record.
     pub fn iter(&self) -> impl Iterator<Item = &[u8]> + '_ {
         split_records(&self.bytes)
+    }
+
+    /// The data of all records without their heads. Returns nothing unless all have the same length.
+    pub(super) fn uniform_data(&self) -> Option<Box<[u8]>> {
+        let length = self.iter().next()?.len();
+        let is_uniform = self.iter().all(|record| record.len() == length);
+        let data = self.iter().flat_map(|record| &record[RECORD_HEAD_LENGTH..]);
+        is_uniform.then(|| data.copied().collect())
+    }
+
+    /// A copy of the records in which no TTL is above `max_ttl`.
+    pub fn with_max_ttl(&self, max_ttl: u32) -> impl Iterator<Item = Vec<u8>> + '_ {
+        self.iter().map(move |record| {
+            let mut copy = record.to_vec();
+            if let Some(head) = copy.first_chunk_mut() {
+                let ttl = record_ttl(head).min(max_ttl);
+                head[4..8].copy_from_slice(&ttl.to_be_bytes());
+            }
+            copy
+        })
     }
 }
 

@@ -14,6 +14,7 @@ use crate::name_counters::{CounterRange, NameCounters};
 use crate::plan::{Match, Plan};
 use crate::range_index::Candidates;
 use crate::refusal::Refusal;
+use crate::snapshot::answer::Answer;
 use crate::snapshot::name_hash::NameHash;
 use crate::snapshot::names::{Entry, Names};
 use crate::snapshot::precomputed::{Precomputed, Selected};
@@ -147,6 +148,12 @@ impl Steered {
     #[inline(always)]
     pub fn precomputed(&self, matched: Match) -> Option<PrecomputedRecords<'_>> {
         self.answers.records(matched.answer, self.max_records())
+    }
+
+    /// The answer, unless it is empty or its records only have to be copied.
+    #[inline(always)]
+    pub fn drawn(&self, matched: Match) -> Option<&Answer> {
+        self.answers.drawn(matched.answer)
     }
 
     /// The largest number of records in a response. A name has only one CNAME (RFC 2181 section 10.1).
@@ -334,7 +341,6 @@ mod tests {
     use super::*;
     use crate::client_classes::ClientClasses;
     use crate::plan::{Plan, PlanInput};
-    use crate::snapshot::answer::Answer;
     use crate::snapshot::draw::Draw;
     use crate::snapshot::precomputed::Builder;
     use crate::wire::kind;

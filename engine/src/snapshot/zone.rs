@@ -39,9 +39,9 @@ impl Node {
         self.sets.iter().map(|set| set.kind)
     }
 
-    /// The first record set.
-    pub fn any(&self) -> Option<&RecordSet> {
-        self.sets.first()
+    /// The first record set that has none of these types.
+    pub fn any_but(&self, kinds: &[u16]) -> Option<&RecordSet> {
+        self.sets.iter().find(|set| !kinds.contains(&set.kind))
     }
 }
 
@@ -237,7 +237,9 @@ mod tests {
         let txt = || vec![set(kind::TXT, b"\x01x")];
         let only = Zone::new(ORIGIN, vec![(ORIGIN, vec![set(kind::SOA, &[0; 22])])]).unwrap();
         let with_low = only.with_names(vec![(low, txt())]).unwrap();
-        assert!(with_low.node(middle).is_some_and(|node| node.any().is_none()));
+        assert!(with_low
+            .node(middle)
+            .is_some_and(|node| node.kinds().count() == 0));
         let with_both = with_low.with_names(vec![(high, txt())]).unwrap();
         let with_high = with_both.with_names(vec![(low, vec![])]).unwrap();
         assert!(with_high.node(middle).is_none() && with_high.node(high).is_some());

@@ -4,13 +4,14 @@ use std::sync::Arc;
 
 use crate::error::Unreadable;
 use crate::plan::Plan;
-use crate::snapshot::answer::{Answer, Group};
+use crate::snapshot::answer::{Answer, Group, Negative};
 use crate::snapshot::draw::Draw;
 use crate::snapshot::format::reader::Reader;
 use crate::snapshot::format::records::checked_rdata;
 use crate::snapshot::precomputed::Builder;
 use crate::snapshot::records::record_head;
 use crate::snapshot::steered::Steered;
+use crate::snapshot::sticky::Rendezvous;
 use crate::wire::kind;
 
 /// The values of `Draw` in Python.
@@ -19,6 +20,8 @@ mod draw {
     pub const ROTATE: u8 = 1;
     pub const WEIGHT: u8 = 2;
     pub const FAIL: u8 = 3;
+    pub const STICKY: u8 = 4;
+    pub const EMPTY: u8 = 5;
 }
 
 /// The first byte of a group.
@@ -30,6 +33,8 @@ mod form {
 
 /// The first byte of an answer that has its own TTL. No draw has this value.
 const OWN_TTL: u8 = 0x80;
+/// The byte before the list of an answer that is valid for one client network only. No draw has this value.
+const BY_NETWORK: u8 = 0x81;
 
 impl<'a> Reader<'a> {
     pub(super) fn steered(
@@ -58,11 +63,18 @@ impl<'a> Reader<'a> {
 
     /// The TTL of the next answer: its own, if that is lower than the TTL of the name.
     fn answer_ttl(&mut self, name_ttl: u32) -> Result<u32, Unreadable> {
-        let Some(rest) = self.rest.strip_prefix(&[OWN_TTL]) else {
-            return Ok(name_ttl);
-        };
-        self.rest = rest;
-        Ok(self.ttl()?.min(name_ttl))
+        if self.skip_marker(OWN_TTL) {
+            Ok(self.ttl()?.min(name_ttl))
+        } else {
+            Ok(name_ttl)
+        }
+    }
+
+    /// Reads the next byte if it is this marker. Returns whether it is.
+    fn skip_marker(&mut self, marker: u8) -> bool {
+        let rest = self.rest.strip_prefix(&[marker]);
+        self.rest = rest.unwrap_or(self.rest);
+        rest.is_some()
     }
 
     /// Reads the most common form of answer without intermediate steps: a single group whose records have the
@@ -98,9 +110,21 @@ impl<'a> Reader<'a> {
     }
 
     fn answer(&mut self, kind: u16, ttl: u32) -> Result<Answer, Unreadable> {
+        let is_by_network = self.skip_marker(BY_NETWORK);
+        let mut answer = self.groups(kind, ttl)?;
+        let has_content = !answer.is_empty() || answer.negative().is_some();
+        if has_content && (is_by_network || answer.has_sticky_draw()) {
+            answer.make_sticky();
+        }
+        Ok(answer)
+    }
+
+    fn groups(&mut self, kind: u16, ttl: u32) -> Result<Answer, Unreadable> {
         let list = self.list()?;
-        if list.draw == draw::FAIL && list.count == 0 {
-            return Ok(Answer::failure());
+        match (list.draw, list.count) {
+            (draw::FAIL, 0) => return Ok(Answer::without_records(Negative::Failure)),
+            (draw::EMPTY, 0) => return Ok(Answer::without_records(Negative::NoData { ttl })),
+            _ => {}
         }
         let mut groups = Vec::new();
         let mut indexes = Vec::new();
@@ -137,7 +161,7 @@ impl<'a> Reader<'a> {
     fn group_of_members(&mut self, kind: u16, ttl: u32) -> Result<Option<Group>, Unreadable> {
         let list = self.list()?;
         let draw = list.draw(0..list.count)?;
-        if !matches!(draw, Draw::Weight(_)) {
+        if !draw.is_weighted() {
             return Err(Unreadable::new(
                 "only members that are drawn by weight can have several records",
             ));
@@ -158,10 +182,19 @@ impl<'a> Reader<'a> {
         let draw = self.u8()?;
         let count = self.u16()?;
         let weights = match draw {
-            draw::WEIGHT => self.numbers(u32::from(count), u32::from_le_bytes)?,
+            draw::WEIGHT | draw::STICKY => self.numbers(u32::from(count), u32::from_le_bytes)?,
             _ => Box::default(),
         };
-        Ok(List { draw, count, weights })
+        let keys = match draw {
+            draw::STICKY => self.numbers(u32::from(count), u64::from_le_bytes)?,
+            _ => Box::default(),
+        };
+        Ok(List {
+            draw,
+            count,
+            weights,
+            keys,
+        })
     }
 }
 
@@ -170,20 +203,29 @@ struct List {
     draw: u8,
     count: u16,
     weights: Box<[u32]>,
+    keys: Box<[u64]>,
 }
 
 impl List {
     /// How to select from the members with these indexes.
     fn draw(&self, remaining: impl Iterator<Item = u16> + Clone) -> Result<Draw, Unreadable> {
+        let keys = remaining
+            .clone()
+            .filter_map(|index| self.keys.get(usize::from(index)).copied());
         let weights = remaining.map(|index| self.weights.get(usize::from(index)).copied().unwrap_or(0));
         match self.draw {
             draw::ALL => Ok(Draw::All),
             draw::ROTATE => Ok(Draw::Rotate),
-            draw::WEIGHT if weights.clone().all(|weight| weight == 0) && weights.clone().count() > 0 => {
+            draw::WEIGHT | draw::STICKY
+                if weights.clone().all(|weight| weight == 0) && weights.clone().count() > 0 =>
+            {
                 Err(Unreadable::new("all weights of a list are zero"))
             }
             draw::WEIGHT => Ok(Draw::by_weight(weights)),
-            draw::FAIL => Err(Unreadable::new("only an answer without groups can be SERVFAIL")),
+            draw::STICKY => Ok(Draw::Sticky(Rendezvous::new(keys.zip(weights)))),
+            draw::FAIL | draw::EMPTY => Err(Unreadable::new(
+                "only an answer without groups can be SERVFAIL or NODATA",
+            )),
             unknown => Err(Unreadable::new(format!(
                 "a list has the unknown selection {unknown}"
             ))),

@@ -6,6 +6,7 @@ use crate::ip::Ip;
 use crate::network::Prefix;
 use crate::rate_limit::limits::Limits;
 use crate::server_options::ServerOptions;
+use crate::snapshot::answer::Negative;
 use crate::snapshot::precomputed::Selected;
 use std::time::Duration;
 
@@ -140,7 +141,9 @@ fn an_answer_can_be_servfail() {
     let steered = after.unwrap().steered;
     let steered = steered.get(b"\x01a\x00").unwrap().find(1).unwrap();
     let selected = steered.select(steered.find(Ip::v4(0x0A00_0001)), 0);
-    assert!(matches!(selected, Selected::Draw(answer) if answer.fails() && answer.is_empty()));
+    assert!(
+        matches!(selected, Selected::Draw(answer) if answer.negative() == Some(Negative::Failure) && answer.is_empty())
+    );
 }
 
 #[test]
@@ -167,10 +170,11 @@ fn equivalent_answers_are_copied_alike() {
 #[test]
 fn invalid_selections_are_refused() {
     for (answer, expected) in [
-        (b"\x04\x00\x00".as_slice(), "selection 4"),
+        (b"\x06\x00\x00".as_slice(), "selection 6"),
+        (b"\x00\x01\x00\x00\x05\x00\x00", "without groups"),
         (b"\x03\x01\x00\x00\x00\x01\x00\x04\x00aaaa", "without groups"),
         (b"\x00\x01\x00\x00\x03\x00\x00", "without groups"),
-        (b"\x00\x01\x00\x00\x04\x00\x00", "selection 4"),
+        (b"\x00\x01\x00\x00\x06\x00\x00", "selection 6"),
         (b"\x00\x01\x00\x03\x00\x00\x00", "neither CNAMEs"),
         (b"\x00\x01\x00\x02\x01\x01\x00", "drawn by weight"),
         (b"\x00\x01\x00\x02\x02\x01\x00\x01\0\0\0\0\0", "has no records"),
