@@ -108,6 +108,30 @@ def test_invalid_input_is_reported_at_its_field_and_kept(open_page: Open) -> Non
     expect(card(page, "Access domain", "gtm.example.com")).to_contain_text("60 s")
 
 
+def test_sticky_is_offered_with_weights_and_ends_with_them(open_page: Open) -> None:
+    page = open_page(CANVAS)
+    form = page.get_by_role("dialog", name="Edit gtm.example.com/A")
+    sticky = form.get_by_role("switch", name="Sticky")
+    domain_card = card(page, "Access domain", "gtm.example.com")
+
+    def edit_policy(name: str) -> None:
+        details(page).get_by_role("button", name="Edit").click()
+        form.get_by_label("Policy").click()
+        page.get_by_role("option", name=name).click()
+
+    choose(page, "Access domain", "gtm.example.com")
+    edit_policy("Weighted")
+    sticky.click()
+    form.get_by_role("button", name="Save to draft").click()
+    expect(domain_card).to_contain_text("Weighted, sticky")
+    edit_policy("Sequence")
+    expect(sticky).to_be_hidden()
+    form.get_by_role("button", name="Save to draft").click()
+    expect(domain_card).to_contain_text("Sequence")
+    expect(domain_card).not_to_contain_text("sticky")
+    page.get_by_role("button", name="Discard").click()
+
+
 def test_a_new_address_in_a_pool_is_answered(open_page: Open, console: TutorialConsole) -> None:
     page = open_page(CANVAS)
     choose(page, "Pools", "Unicom").get_by_role("button", name="New address").click()

@@ -49,6 +49,8 @@ def test_every_field_of_a_form_exists_and_has_texts_in_both_languages(kind: str)
     [
         ("access_domain", {"policy": "sequence"}, {"sequence_mode"}),
         ("access_domain", {"policy": "source_nearest"}, {"parent_lines"}),
+        ("access_domain", {"policy": "weight"}, {"sticky"}),
+        ("pool", {"policy": "weight"}, {"sticky"}),
         ("access_domain", {"all_down": "records"}, {"all_down_records"}),
         ("address", {"mode": "manual"}, {"manual_status"}),
         ("address", {"monitors": [{}, {}]}, {"judgement"}),

@@ -13,6 +13,7 @@ from hypothesis import given, settings
 
 from tests.support.given import carriers
 from tests.support.random_configs import ALIAS, NAMES, Situation, changes, downs, situations
+from trunkline.control.diagnostics.sticky import for_network
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.engine import Engine
@@ -60,12 +61,15 @@ def allowed_responses(name: str, client: str, config: Config, availability: Avai
         return {("NXDOMAIN", frozenset())}
     lines = [line for line in TABLE.find(client).lines if line in configured_lines(domain, config)]
     choice = choose(domain, lines, config, availability)
-    return {("NOERROR", frozenset())} if choice is None else set(allowed(choice))
+    return {("NOERROR", frozenset())} if choice is None else set(allowed(for_network(choice, client)[0]))
 
 
 def allowed(made: Choice) -> Iterator[Response]:
     if made.draw is Draw.FAIL:
         yield "SERVFAIL", frozenset()
+        return
+    if made.draw is Draw.EMPTY:
+        yield "NOERROR", frozenset()
         return
     chosen = [[pool] for pool in made.pools] if made.draw is Draw.WEIGHT else [made.pools]
     for pools in chosen:

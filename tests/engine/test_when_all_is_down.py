@@ -19,9 +19,10 @@ TWO = "192.0.2.2"
         ({"all_down": "records", "all_down_records": ["192.0.2.77"]}, "192.0.2.77"),
         ({"all_down": "records", "all_down_records": ["sorry.example.net"]}, "sorry.example.net."),
         ({"all_down": "servfail"}, "SERVFAIL"),
+        ({"all_down": "empty"}, "NOERROR"),
         ({"all_down": "last_good"}, TWO),
     ],
-    ids=["all addresses", "given addresses", "a given name", "a failure", "the last good"],
+    ids=["all addresses", "given addresses", "a given name", "a failure", "no records", "the last good"],
 )
 def test_when_all_is_down_the_configured_answer_is_given(setting: dict[str, Any], expected: str) -> None:
     published = Published.of(world("sequence", **setting))

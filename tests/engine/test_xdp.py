@@ -22,7 +22,10 @@ from tests.support.waiting import eventually
 from trunkline.engine import Engine, XdpDestination, XdpSockets
 from trunkline.serve.options import XdpMode
 from trunkline.serve.xdp import XdpInterfaces
+from trunkline.snapshot.compile import answer_of
 from trunkline.snapshot.snapshot import Change, Limits, RequestKinds, ServerOptions
+from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw
+from trunkline.steering.sticky import client_network, winner
 
 pytestmark = pytest.mark.needs_root
 
@@ -219,6 +222,19 @@ def test_each_queue_is_answered_and_tcp_reaches_the_kernel(engine: Engine) -> No
                 assert data(host.ask("www.example.com", tcp=tcp)) == ["192.0.2.2"]
     assert (engine.xdp_states()[0].queues, taken(engine)) == (4, 40)
     eventually(lambda: engine.counters().queries == {"udp": 40, "tcp": 2})
+
+
+def test_sticky_answers_follow_the_subnet_or_the_sender(engine: Engine, pair: Pair) -> None:
+    members = [ChosenAddress(f"server-{number}", f"192.0.2.{number}", 1) for number in range(10)]
+    choice = Choice(Draw.ALL, (ChosenPool("P", 1, Draw.STICKY, tuple(members), ()),), None, "", ())
+    entry = steered("www.example.com", answer_of(choice, names_apart=True), plan=(0,))
+    engine.publish(change(client_table({}), [ZONE], [entry]), whole=True)
+    through_xdp.start(engine, pair, EVERYWHERE)
+    host = Host(engine, (SERVER.ipv4, 53))
+    for client in (CLIENT.ipv4, *(f"11.0.{number}.0" for number in range(20))):
+        response = host.ask("www.example.com", subnet="" if client == CLIENT.ipv4 else f"{client}/24")
+        assert data(response) == [winner(client_network(client), "address", members).endpoint]
+    assert taken(engine) == 21
 
 
 def test_an_interface_with_members_is_served_in_generic_mode(engine: Engine, pair: Pair) -> None:

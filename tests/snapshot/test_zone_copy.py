@@ -91,6 +91,20 @@ CASES: list[tuple[str, list[Document], dict[tuple[str, str], set[str]]]] = [
         [domain(pools=["N"]), pool("N", ["x", {"address": "y", "weight": 2}], type="domain", policy="weight")],
         {("gtm.example.com", "CNAME"): {"y.example.net."}},
     ),
+    (
+        "all addresses of sticky pools",
+        [domain(pools=["P"]), pool("P", ["a", "b"], policy="weight", sticky=True)],
+        {("gtm.example.com", "A"): {"192.0.2.1", "192.0.2.2"}},
+    ),
+    (
+        "no records if its answer is empty",
+        [
+            domain(pools=["P"], all_down="empty"),
+            pool("P", ["off"]),
+            address("off", mode="manual", manual_status="unavailable"),
+        ],
+        {},
+    ),
     ("the records of the zone while disabled", [domain(enabled=False)], {("gtm.example.com", "A"): {"192.0.2.99"}}),
     ("those of the zone without an enabled address", [domain()], {("gtm.example.com", "A"): {"192.0.2.99"}}),
 ]

@@ -13,7 +13,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.check import check
 from trunkline.documents.config import Config
 from trunkline.lines.catalogue import chain
-from trunkline.steering.choice import Choice, Draw
+from trunkline.steering.choice import WITHOUT_RECORDS, Choice, Draw
 from trunkline.steering.choose import choose, choose_for_each, configured_lines, is_non_preemptive
 from trunkline.steering.memory import documents_to_store
 
@@ -57,12 +57,12 @@ def test_there_is_an_answer_exactly_if_an_enabled_pool_has_an_enabled_address(si
 
 
 @given(situations(), client_lines)
-def test_an_answer_is_empty_only_if_all_is_down_and_servfail_configured(situation: Situation, line: str) -> None:
+def test_an_answer_is_empty_only_if_all_is_down_and_that_is_configured(situation: Situation, line: str) -> None:
     for domain, choice in choices(situation, line):
         failing = choice is not None and not choice.endpoints
-        assert failing == (choice is not None and choice.draw is Draw.FAIL)
+        assert failing == (choice is not None and choice.draw in WITHOUT_RECORDS)
         if failing:
-            assert domain.all_down == "servfail"
+            assert domain.all_down in ("servfail", "empty")
             assert not any(situation.availability.pools[ref.pool].available for ref in domain.pools)
 
 
@@ -71,7 +71,7 @@ def test_an_answer_is_empty_only_if_all_is_down_and_servfail_configured(situatio
 def test_only_available_addresses_are_chosen_unless_there_are_none(situation: Situation, line: str) -> None:
     availability = situation.availability
     for domain, choice in choices(situation, line):
-        if choice and choice.rule in ("F2", "F3", "last_good", "given_records", "servfail"):
+        if choice and choice.rule in ("F2", "F3", "last_good", "given_records", "servfail", "empty"):
             assert not any(availability.pools[ref.pool].available for ref in domain.pools)
         elif choice:
             assert all(availability.pools[pool.name].available for pool in choice.pools)
@@ -87,7 +87,7 @@ def test_when_all_is_down_the_configured_fallback_answers(situation: Situation, 
         if choice is None or any(situation.availability.pools[ref.pool].available for ref in domain.pools):
             continue
         by_rule = {"all_addresses": ("F2", "F3"), "last_good": ("last_good", "F2", "F3")}
-        assert choice.rule in by_rule.get(domain.all_down, ("given_records", "servfail"))
+        assert choice.rule in by_rule.get(domain.all_down, ("given_records", "servfail", "empty"))
         assert (choice.rule == "given_records") == (domain.all_down == "records")
         assert choice.rule != "given_records" or choice.endpoints == GIVEN
         remembered = situation.config.last_good.get(domain.key)
@@ -97,7 +97,7 @@ def test_when_all_is_down_the_configured_fallback_answers(situation: Situation, 
 @given(situations(), client_lines)
 def test_policies_with_one_answer_choose_one_pool(situation: Situation, line: str) -> None:
     for domain, choice in choices(situation, line):
-        if choice and choice.draw is not Draw.FAIL and domain.policy in ("sequence", "source_nearest"):
+        if choice and choice.pools and domain.policy in ("sequence", "source_nearest"):
             assert (choice.draw, len(choice.pools)) == (Draw.ALL, 1)
 
 

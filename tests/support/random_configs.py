@@ -54,7 +54,7 @@ DOMAIN: Options = {
     "enabled": [True, True, True, True, False],
     "ttl": [60, 1],
     "parent_lines": [False, True],
-    "all_down": ["all_addresses", "last_good", "last_good", "records", "servfail"],
+    "all_down": ["all_addresses", "last_good", "last_good", "records", "servfail", "empty"],
     "all_down_records": [["sorry.example.net"]],
     **SEQUENCE,
 }
@@ -112,7 +112,10 @@ def _some(names: list[str], chance: Random) -> frozenset[str]:
 
 
 def _fields(options: Options, chance: Random) -> dict[str, Any]:
-    return {name: chance.choice(values) for name, values in options.items()}
+    fields = {name: chance.choice(values) for name, values in options.items()}
+    if fields.get("policy") == "weight":
+        fields["sticky"] = chance.choice([False, True])
+    return fields
 
 
 def _references(field: str, names: list[str], chance: Random) -> list[dict[str, Any]]:

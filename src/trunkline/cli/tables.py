@@ -40,6 +40,8 @@ def _pools(rows: Iterable[PoolStatus]) -> RenderableType:
     result = output.table("pool", "state", "health", "policy", "addresses", "reason")
     for row in rows:
         policy = f"{row.policy}, {row.on_duty} is active" if row.on_duty else row.policy
+        if row.sticky:
+            policy += ", sticky"
         reason = "" if row.health == "ok" else row.because
         result.add_row(row.name, _state(row), output.health_text(row.health), policy, ", ".join(row.addresses), reason)
     return result

@@ -46,6 +46,7 @@ def present_loads(
         _largest_first(pool_loads),
         counted.rate(queries.estimated),
         counted.rate(counted.left_out),
+        counted.rate(queries.sticky),
     )
 
 
@@ -65,6 +66,7 @@ def changed_loads(counted: Counted, published: EngineState, compiler: Compiler, 
         _largest_first(pool_loads),
         counted.rate(max(before.estimated, after.estimated)),
         counted.rate(counted.left_out),
+        counted.rate(max(before.sticky, after.sticky)),
     )
 
 

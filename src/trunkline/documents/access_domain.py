@@ -17,9 +17,11 @@ from trunkline.documents.reference import (
     DEFAULT_POLICY,
     POLICIES,
     SEQUENCE_MODE,
+    STICKY,
     PolicyName,
     PoolReferences,
     SequenceMode,
+    Sticky,
 )
 from trunkline.reasons.reason import Reason
 
@@ -49,11 +51,12 @@ class SteeringSettings(Part):
     )
     policy: PolicyName = Field(DEFAULT_POLICY, description=f"how answers are chosen from its pools: {POLICIES}")
     sequence_mode: SequenceMode = Field("preemptive", description=SEQUENCE_MODE)
+    sticky: Sticky = Field(False, description=STICKY)
     parent_lines: bool = Field(
         False,
         description="with source_nearest, true: if a line's pools are down, wider lines are tried before default",
     )
-    all_down: Literal["all_addresses", "last_good", "records", "servfail"] = Field(
+    all_down: Literal["all_addresses", "last_good", "records", "servfail", "empty"] = Field(
         "all_addresses", description="what is answered when no pool is available"
     )
     all_down_records: tuple[Endpoint, ...] = Field(

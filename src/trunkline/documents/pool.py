@@ -13,11 +13,13 @@ from trunkline.documents.reference import (
     DEFAULT_POLICY,
     POLICIES,
     SEQUENCE_MODE,
+    STICKY,
     AddressReferences,
     Judgement,
     MonitorReference,
     PolicyName,
     SequenceMode,
+    Sticky,
 )
 from trunkline.reasons.reason import Reason
 
@@ -60,6 +62,7 @@ class Pool(Document):
     enabled: bool = Field(True, description="false: never used in answers, whatever its health")
     policy: PolicyName = Field(DEFAULT_POLICY, description=f"how answers are chosen from its addresses: {POLICIES}")
     sequence_mode: SequenceMode = Field("preemptive", description=SEQUENCE_MODE)
+    sticky: Sticky = Field(False, description=STICKY)
     judgement: Judgement = Field(Judgement.ANY_OK, description="how many of its addresses must be available")
     addresses: AddressReferences = Field((), description="names, or references with serial, weight and lines")
 

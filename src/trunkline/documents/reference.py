@@ -6,12 +6,13 @@ from collections.abc import Callable
 from enum import StrEnum
 from typing import Annotated, Any, ClassVar, Literal, TypeVar
 
-from pydantic import AfterValidator, Field, WrapValidator, model_validator
+from pydantic import AfterValidator, Field, ValidationInfo, WrapValidator, model_validator
 
 from trunkline.documents.document import LineReference, Name, Part, Serial, Weight
 from trunkline.documents.endpoint import Endpoint
 from trunkline.documents.monitors.monitor import Port
-from trunkline.policies import all_policies, find_policy
+from trunkline.policies import all_policies, find_policy, policies_with
+from trunkline.reasons.reason import Reason
 
 
 class Reference(Part):
@@ -121,6 +122,22 @@ POLICIES = ", ".join(all_policies())
 SEQUENCE_MODE = (
     "with the policy sequence: preemptive returns to an earlier member when it recovers, "
     "non_preemptive stays with the active one"
+)
+
+
+def _fits_policy(sticky: bool, info: ValidationInfo) -> bool:
+    policy = info.data.get("policy")  # None if it is invalid
+    if sticky and policy and not find_policy(policy).can_stick:
+        raise ValueError(Reason("sticky_needs_weight", policy=policy, policies=policies_with("can_stick")))
+    return sticky
+
+
+Sticky = Annotated[bool, AfterValidator(_fits_policy)]
+"""Whether a list is sticky. The field must come after `policy`."""
+
+STICKY = (
+    "with the policy weight, true: a client network (/24, /48) gets the same member on all nodes, as long as that "
+    "member is available"
 )
 
 

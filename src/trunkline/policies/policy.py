@@ -17,13 +17,24 @@ from trunkline.reasons.reason import Reason, several
 class Draw(IntEnum):
     """What a query gets from the chosen members: all in the same order, all in rotated order, or one by weight.
 
-    FAIL has no members: the answer is SERVFAIL.
+    STICKY is one by weight too, but always the same for a client network. FAIL and EMPTY have no members: the answer is
+    SERVFAIL, or NODATA even if the zone has records of that name and type.
     """
 
     ALL = 0
     ROTATE = 1
     WEIGHT = 2
     FAIL = 3
+    STICKY = 4
+    EMPTY = 5
+
+    @property
+    def is_weighted(self) -> bool:
+        """Whether a query gets one member, by weight."""
+        return self in _WEIGHTED
+
+
+_WEIGHTED = (Draw.WEIGHT, Draw.STICKY)
 
 
 class Member(NamedTuple):
@@ -53,12 +64,14 @@ class PolicyInput(NamedTuple):
     active  the stored active member, if the list does not preempt
     wider   the lines that contain `line` and may be used instead of it, the most specific first
     order   the names of the members with a measured time from `line`, the fastest first
+    sticky  a client network must always get the same member
     """
 
     line: str | None = None
     active: str | None = None
     wider: Sequence[str] = ()
     order: Sequence[str] = ()
+    sticky: bool = False
 
 
 class Picked(NamedTuple):
@@ -85,6 +98,7 @@ class Policy:
     by_time       it depends on the times that locations measure
     several       an answer can have several members, so addresses and domain names cannot be mixed
     keeps_active  with sequence_mode non_preemptive, the active member stays active as long as it is available
+    can_stick     with sticky, a client network always gets the same member
     """
 
     name: str
@@ -95,6 +109,7 @@ class Policy:
     by_time: bool = False
     several: bool = False
     keeps_active: bool = False
+    can_stick: bool = False
 
 
 def available(members: Members) -> tuple[Member, ...]:

@@ -45,6 +45,10 @@ ERRORS: Mapping[str, str] = {
     "line default to one of them",
     "lines_ignored": "{policy} ignores lines | use the policy {policies: or }, or leave the lines out",
     "weights_ignored": "{policy} ignores their weights | use the policy {policies: or }, or leave the weights out",
+    "sticky_needs_weight": "answers of the policy {policy} cannot be sticky | use the policy {policies: or }, or leave "
+    "sticky out",
+    "renaming_moves_clients": "{name} is in a sticky list, where its name decides which client networks get it, so "
+    "renaming it moves clients | rename it at a quiet time",
     "sequence_mode_ignored": "{policy} ignores it | use the policy {policies: or }, or leave sequence_mode out",
     "parent_lines_ignored": "neither its policy nor that of any pool uses lines | use the policy {policies: or }, or "
     "leave parent_lines out",

@@ -19,6 +19,8 @@ TRAFFIC: Mapping[str, str] = {
     "dns_overload": "queries are dropped, because more arrive than this node can answer | look for a flood in the "
     "query log and limit its rate, or start the node with more --threads",
     "traffic_counted": "DNS queries of the last {seconds} s, at this node only",
+    "traffic_sticky": "{rate} queries/s have sticky answers and are divided by weight; a few busy networks can change "
+    "these shares",
     "traffic_estimated": "{rate} queries/s are estimated from the size of networks, because their lines are not "
     "counted separately",
     "traffic_left_out": "{rate} queries/s for access domains with little traffic are left out",

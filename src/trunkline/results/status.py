@@ -178,6 +178,7 @@ class PoolStatus:
     on_duty: str | None = None
     referrers: DirectReferrers = NO_REFERRERS
     lines: tuple[LineHealth, ...] = ()
+    sticky: bool = False
 
 
 @dataclass(frozen=True)
@@ -217,6 +218,7 @@ class DomainStatus:
     on_duty: str | None = None
     failover: Reason | None = None
     queries_per_second: float | None = None
+    sticky: bool = False
 
 
 @dataclass(frozen=True)

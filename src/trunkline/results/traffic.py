@@ -49,6 +49,7 @@ class Loads:
 
     `estimated` queries were counted under one line whose clients get different answers, so they are divided by the size
     of the clients' networks. `left_out` queries are for access domains beyond the 10,000 with the most queries.
+    `sticky` queries are divided by weight, although each client network gets only one member.
     """
 
     seconds: float = 0.0
@@ -56,6 +57,7 @@ class Loads:
     pools: tuple[Load, ...] = ()
     estimated: float = 0.0
     left_out: float = 0.0
+    sticky: float = 0.0
 
     @property
     def notes(self) -> tuple[Reason, ...]:
@@ -63,6 +65,8 @@ class Loads:
         notes = [Reason("traffic_counted", seconds=round(self.seconds))]
         if self.estimated:
             notes.append(Reason("traffic_estimated", rate=rate_text(self.estimated)))
+        if self.sticky:
+            notes.append(Reason("traffic_sticky", rate=rate_text(self.sticky)))
         if self.left_out:
             notes.append(Reason("traffic_left_out", rate=rate_text(self.left_out)))
         return tuple(notes)

@@ -34,9 +34,10 @@ from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity, limit
 from trunkline.snapshot.snapshot import Answer, Group, Plan, Snapshot, Steered, SteeredKey, ZoneRecords
 from trunkline.snapshot.views import Grouping, View, Views
 from trunkline.snapshot.zone import compile_zone, with_serial
-from trunkline.steering.choice import Choice, ChosenPool, Draw
+from trunkline.steering.choice import WITHOUT_RECORDS, Choice, ChosenAddress, ChosenPool, Draw
 from trunkline.steering.choose import active_member, choose_for_each, configured_lines, ranking_of, split_lines
 from trunkline.steering.client_groups import LineUse, LocationLines, depends_on_locations, location_lines
+from trunkline.steering.sticky import Kind, is_sticky, member_key
 
 MAX_TRANSIENT_VIEWS = 256
 
@@ -234,7 +235,10 @@ class Compiler:
         views = self.views(lines) if lines == configured else self._transient_views(lines)
         grouping = self._grouping(LineUse.of(domain, config, locations))
         choices = choose_for_each(domain, views.distinct, config, availability, earlier)
-        return _served(views, grouping, choices, domain) if choices else _same_for_all(views, grouping, Draw.ALL)
+        if not choices:
+            return _same_for_all(views, grouping, Draw.ALL)
+        served = _served(views, grouping, choices, domain)
+        return _by_network(served) if is_sticky(domain, config) else served
 
     def _compile_zones(
         self, config: Config, copied: Mapping[str, int], failures: dict[Key, Reason]
@@ -327,14 +331,21 @@ def _served(views: Views, grouping: Grouping, choices: Choices, domain: AccessDo
     return Served(choices, views.plan(answer_of_view, grouping), tuple(numbers))
 
 
+def _by_network(served: Served) -> Served:
+    """The answers with scopes of one client network, even while a single member is left. Some resolvers refresh an
+    answer by querying for its scope: after a wider one, they would keep one answer for many networks."""
+    return served._replace(answers=tuple(answer._replace(by_network=True) for answer in served.answers))
+
+
 def answer_of(choice: Choice, *, names_apart: bool) -> Answer:
     """The records of a choice. `names_apart`: the query asks for addresses, so domain names are returned as CNAME."""
-    if choice.draw is Draw.FAIL:
-        return Answer(Draw.FAIL, ())
+    if choice.draw in WITHOUT_RECORDS:
+        return Answer(choice.draw, (), (), choice.ttl)
     groups = [_group(pool, names_apart) for pool in choice.pools]
     if len(groups) > 1:
-        if choice.draw is Draw.WEIGHT:
-            return Answer(Draw.WEIGHT, tuple(groups), tuple(pool.weight for pool in choice.pools), choice.ttl)
+        if choice.draw.is_weighted:
+            weights = tuple(pool.weight for pool in choice.pools)
+            return Answer(choice.draw, tuple(groups), weights, choice.ttl, _keys(choice.draw, "pool", choice.pools))
         groups = _each_record_once(groups)
     return Answer(choice.draw if len(groups) > 1 else Draw.ALL, tuple(groups), (), choice.ttl)
 
@@ -349,20 +360,25 @@ def _group(pool: ChosenPool, names_apart: bool) -> Group:
     if len(addresses) == 1:
         return Group(Draw.ALL, (endpoint_to_wire(first_endpoint),), (), is_cname)
     rdatas = tuple([endpoint_to_wire(address.endpoint) for address in addresses])
-    weights = tuple([address.weight for address in addresses]) if pool.draw is Draw.WEIGHT else ()
-    return Group(pool.draw, rdatas, weights, is_cname)
+    weights = tuple([address.weight for address in addresses]) if pool.draw.is_weighted else ()
+    return Group(pool.draw, rdatas, weights, is_cname, (), _keys(pool.draw, "address", addresses))
 
 
 def _flattened_group(pool: ChosenPool) -> Group:
     """The records of a pool with a flattened name, which is one member however many IP addresses it has."""
     addresses = pool.addresses
     rdatas = [endpoint_to_wire(endpoint) for address in addresses for endpoint in address.answered]
-    if pool.draw is Draw.WEIGHT and len(addresses) > 1:
+    if pool.draw.is_weighted and len(addresses) > 1:
         weights = tuple([address.weight for address in addresses])
         sizes = tuple([len(address.answered) for address in addresses])
-        return Group(pool.draw, tuple(rdatas), weights, sizes=sizes)
+        return Group(pool.draw, tuple(rdatas), weights, sizes=sizes, keys=_keys(pool.draw, "address", addresses))
     distinct = tuple(dict.fromkeys(rdatas))
     return Group(Draw.ROTATE if len(distinct) > 1 else Draw.ALL, distinct)
+
+
+def _keys(draw: Draw, kind: Kind, members: Iterable[ChosenPool | ChosenAddress]) -> tuple[int, ...]:
+    """The keys of the members of a sticky list; empty for other lists."""
+    return tuple(member_key(kind, member.name) for member in members) if draw is Draw.STICKY else ()
 
 
 def _each_record_once(groups: Iterable[Group]) -> list[Group]:
@@ -372,7 +388,7 @@ def _each_record_once(groups: Iterable[Group]) -> list[Group]:
     reduced = []
     for group in groups:
         rest = tuple(rdata for rdata in group.rdatas if rdata not in seen)
-        if group.draw is Draw.WEIGHT:
+        if group.draw.is_weighted:
             reduced.append(group)
         elif rest:
             reduced.append(group._replace(draw=group.draw if len(rest) > 1 else Draw.ALL, rdatas=rest))

@@ -84,6 +84,9 @@ class _Form:
 _OWN_TTL = b"\x80"
 """The first byte of an answer that has its own TTL."""
 
+_BY_NETWORK = b"\x81"
+"""The byte before the list of an answer that is valid for one client network only."""
+
 
 def whole(snapshot: Snapshot) -> Change:
     """The change from an empty snapshot."""
@@ -226,14 +229,16 @@ def _plan(plan: Plan) -> bytes:
 
 
 def _answer(answer: Answer) -> bytes:
-    head = _list(answer.draw, len(answer.groups), answer.weights)
+    head = _list(answer.draw, len(answer.groups), answer.weights, answer.keys)
+    if answer.by_network:
+        head = _BY_NETWORK + head
     if answer.ttl is not None:
         head = _OWN_TTL + _U32.pack(answer.ttl) + head
     return head + b"".join(map(_group, answer.groups))
 
 
 def _group(group: Group) -> bytes:
-    head = _list(group.draw, len(group.sizes or group.rdatas), group.weights)
+    head = _list(group.draw, len(group.sizes or group.rdatas), group.weights, group.keys)
     if not group.sizes:
         form = _Form.CNAMES if group.cname else _Form.RECORDS
         return form + head + _rdatas(group.rdatas)
@@ -243,13 +248,14 @@ def _group(group: Group) -> bytes:
     return _Form.MEMBERS + head + sizes + _rdatas(group.rdatas)
 
 
-def _list(draw: Draw, length: int, weights: tuple[int, ...]) -> bytes:
+def _list(draw: Draw, length: int, weights: tuple[int, ...], keys: tuple[int, ...]) -> bytes:
     head = _LIST.pack(draw, length)
-    if draw is not Draw.WEIGHT:
+    if not draw.is_weighted:
         return head
     if len(weights) != length:
         raise SnapshotUnreadable(f"a weighted list has {length} members, but {len(weights)} weights")
-    return head + struct.pack(f"<{length}I", *weights)
+    head += struct.pack(f"<{length}I", *weights)
+    return head + struct.pack(f"<{length}Q", *keys) if draw is Draw.STICKY else head
 
 
 def _rdatas(rdatas: tuple[bytes, ...]) -> bytes:

@@ -21,9 +21,9 @@ from trunkline.policies.policy import Draw as Draw
 class Group(NamedTuple):
     """The records of one pool in an answer, and how a query selects from them.
 
-    `weights` has the weight of each member if `draw` is WEIGHT, else it is empty. `sizes` then has the number of rdatas
-    of each member; it is empty if each has one. With `cname`, the rdatas are names although the query asks for
-    addresses: the answer is then one CNAME (a pool of domain names).
+    `weights` has the weight of each member if `draw` is weighted, else it is empty. `sizes` then has the number of
+    rdatas of each member; it is empty if each has one. `keys` identifies each member if `draw` is STICKY. With `cname`,
+    the rdatas are names although the query asks for addresses: the answer is then one CNAME (a pool of domain names).
     """
 
     draw: Draw
@@ -31,27 +31,33 @@ class Group(NamedTuple):
     weights: tuple[int, ...] = ()
     cname: bool = False
     sizes: tuple[int, ...] = ()
+    keys: tuple[int, ...] = ()
 
     def __repr__(self) -> str:
         """Without optional fields that are unused: nodes compare digests of this text, also with earlier releases."""
-        optional = f", sizes={self.sizes}" if self.sizes else ""
+        optional = f", sizes={self.sizes}, keys={self.keys}" if self.sizes or self.keys else ""
         return f"Group(draw={self.draw!r}, rdatas={self.rdatas}, weights={self.weights}, cname={self.cname}{optional})"
 
 
 class Answer(NamedTuple):
     """The answer for a client class: one group per pool, and how a query selects from them.
 
-    `ttl` counts if it is lower than the TTL of the steered name.
+    `ttl` counts if it is lower than the TTL of the steered name. `keys` identifies each group if `draw` is STICKY. With
+    `by_network`, the scope is at least the client's network, even if no draw is STICKY at present.
     """
 
     draw: Draw
     groups: tuple[Group, ...]
     weights: tuple[int, ...] = ()
     ttl: int | None = None
+    keys: tuple[int, ...] = ()
+    by_network: bool = False
 
     def __repr__(self) -> str:
         """Without optional fields that are unused: nodes compare digests of this text, also with earlier releases."""
         optional = "" if self.ttl is None else f", ttl={self.ttl}"
+        if self.keys or self.by_network:
+            optional += f", keys={self.keys}, by_network={self.by_network}"
         return f"Answer(draw={self.draw!r}, groups={self.groups}, weights={self.weights}{optional})"
 
 

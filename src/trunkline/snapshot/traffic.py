@@ -36,11 +36,12 @@ class Share(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Divided:
-    """Queries by the name of the address and of the pool. See `Loads.estimated`."""
+    """Queries by the name of the address and of the pool. See `Loads` for `estimated` and `sticky`."""
 
     addresses: Mapping[str, float]
     pools: Mapping[str, float]
     estimated: float
+    sticky: float = 0.0
 
 
 def divide(counts: Counts, compiled: Compiled, table: LineTable) -> Divided:
@@ -48,25 +49,29 @@ def divide(counts: Counts, compiled: Compiled, table: LineTable) -> Divided:
     addresses: defaultdict[str, float] = defaultdict(float)
     pools: defaultdict[str, float] = defaultdict(float)
     estimated = 0.0
+    sticky = 0.0
     clients = _Clients(table)
     for choices, lines, queries in _by_choices(counts, compiled):
         classes = clients.classes(lines, frozenset(choices))
         for line, count in zip(lines, queries, strict=True):
             if not count:
                 continue
-            line_shares, is_exact = clients.shares(choices, classes.get(line) or classes[DEFAULT])
+            line_classes = classes.get(line) or classes[DEFAULT]
+            line_shares, is_exact = clients.shares(choices, line_classes)
+            if any(choices[view].is_sticky for view in line_classes):
+                sticky += count
             if not is_exact or line not in classes:
                 estimated += count
             for pool, address, part in line_shares:
                 addresses[address] += count * part
                 pools[pool] += count * part
-    return Divided(dict(addresses), dict(pools), estimated)
+    return Divided(dict(addresses), dict(pools), estimated, sticky)
 
 
 def shares(choice: Choice) -> tuple[Share, ...]:
     """How often each address comes first. Records that are given for the case that all is down have no share."""
     pools = [_each_record_apart(pool) for pool in choice.pools]
-    if choice.draw is not Draw.WEIGHT:
+    if not choice.draw.is_weighted:
         pools = _each_endpoint_once(pools)
     parts: defaultdict[tuple[str, str], float] = defaultdict(float)
     for pool, pool_part in zip(pools, _parts(choice.draw, pools), strict=True):
@@ -78,7 +83,7 @@ def shares(choice: Choice) -> tuple[Share, ...]:
 
 def _each_record_apart(pool: ChosenPool) -> ChosenPool:
     """The pool with a member for each IP address of its flattened names, if all its records rotate."""
-    is_drawn = pool.draw is Draw.WEIGHT and len(pool.addresses) > 1
+    is_drawn = pool.draw.is_weighted and len(pool.addresses) > 1
     if is_drawn or not any(address.records for address in pool.addresses):
         return pool
     by_endpoint: dict[str, ChosenAddress] = {}
@@ -90,7 +95,7 @@ def _each_record_apart(pool: ChosenPool) -> ChosenPool:
 
 def _parts(draw: Draw, members: Sequence[ChosenPool | ChosenAddress]) -> list[float]:
     """The part of the answers in which each member comes first."""
-    weights = [member.weight if draw is Draw.WEIGHT else 1 for member in members]
+    weights = [member.weight if draw.is_weighted else 1 for member in members]
     total = sum(weights)
     return [weight / total for weight in weights]
 
@@ -102,7 +107,7 @@ def _each_endpoint_once(pools: list[ChosenPool]) -> list[ChosenPool]:
     seen: set[str] = set()
     reduced_pools = []
     for pool in pools:
-        if pool.draw is Draw.WEIGHT and len(pool.addresses) > 1:
+        if pool.draw.is_weighted and len(pool.addresses) > 1:
             reduced_pools.append(pool)
         elif rest := tuple(address for address in pool.addresses if address.endpoint not in seen):
             reduced_pools.append(ChosenPool(pool.name, pool.weight, Draw.ROTATE, rest, ()))

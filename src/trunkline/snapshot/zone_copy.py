@@ -126,10 +126,12 @@ def _record_set(domain: AccessDomain, choice: Choice) -> RecordSet | None:
     """All records that a query may get. A name has only one CNAME, so the first or heaviest domain name is used."""
     if choice.draw is Draw.FAIL:
         return None
-    pool = _heaviest(choice.pools) if choice.draw is Draw.WEIGHT else choice.pools[0]
+    if choice.draw is Draw.EMPTY:
+        return RecordSet(int(RdataType[domain.type]), domain.ttl, ())  # it replaces the zone's records
+    pool = _heaviest(choice.pools) if choice.draw.is_weighted else choice.pools[0]
     ttl = choice.answered_ttl(domain.ttl)
     if endpoint_type(pool.addresses[0].answered[0]) == "domain":
-        address = _heaviest(pool.addresses) if pool.draw is Draw.WEIGHT else pool.addresses[0]
+        address = _heaviest(pool.addresses) if pool.draw.is_weighted else pool.addresses[0]
         return RecordSet(int(RdataType.CNAME), ttl, (endpoint_to_wire(address.endpoint),))
     endpoints = [endpoint for endpoint in choice.endpoints if endpoint_type(endpoint) != "domain"]
     return RecordSet(int(RdataType[domain.type]), ttl, tuple(map(endpoint_to_wire, endpoints)))

@@ -19,7 +19,7 @@ RULE_NAMES: Mapping[str, str] = {
 }
 """The names of the fallback rules. All other rules have a name as their code."""
 
-FALLBACK_RULES = ("F2", "F3", "last_good", "given_records", "servfail")
+FALLBACK_RULES = ("F2", "F3", "last_good", "given_records", "servfail", "empty")
 """The rules for when nothing is available."""
 
 FALLBACK_TO_OTHER_LINES = frozenset(("parent_line", "F1", "Q2", "Q3"))
@@ -30,6 +30,9 @@ Down = tuple[tuple[str, Reason], ...]
 
 ZONE_RECORDS = "zone_records"
 """The rule for names without an access domain that answers (Q9 in docs/steering.md)."""
+
+WITHOUT_RECORDS: Mapping[Draw, tuple[str]] = {Draw.FAIL: ("SERVFAIL",), Draw.EMPTY: ("NODATA",)}
+"""The draws that give no records, with what is shown as their answer."""
 
 
 class ChosenAddress(NamedTuple):
@@ -81,7 +84,7 @@ class Choice:
 
     - the policy
     - a fallback rule (F1, F2, F3, Q2, Q3; see docs/steering.md), among the pools or the addresses of the only pool
-    - the access domain's setting for the case that nothing is available (last_good, given_records, servfail)
+    - the access domain's setting for the case that nothing is available (last_good, given_records, servfail, empty)
 
     `down` has the unavailable addresses; None if they are not recorded. Apart from them, the choice depends only on the
     documents and the client's lines.
@@ -127,6 +130,13 @@ class Choice:
         return bool(self.endpoints) and all(endpoint_type(endpoint) == "domain" for endpoint in self.endpoints)
 
     @property
+    def is_sticky(self) -> bool:
+        """Whether the client's network decides among several pools or addresses."""
+        if self.draw is Draw.STICKY and len(self.pools) > 1:
+            return True
+        return any(pool.draw is Draw.STICKY and len(pool.addresses) > 1 for pool in self.pools)
+
+    @property
     def answers(self) -> tuple[str, ...]:
-        """All possible answers: addresses, domain names, or SERVFAIL."""
-        return ("SERVFAIL",) if self.draw is Draw.FAIL else self.endpoints
+        """All possible answers: addresses, domain names, SERVFAIL or NODATA."""
+        return WITHOUT_RECORDS.get(self.draw) or self.endpoints

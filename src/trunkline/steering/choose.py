@@ -142,6 +142,7 @@ class CandidateList:
         self._members = members
         self._policy = find_policy(owner.policy)
         self._active = active_member(owner, config)
+        self._sticky = owner.sticky
         self._orders = {order.line: order for order in ranking_of(owner, config)}
         self._picks: dict[tuple[str | None, bool], Picked] = {}
         self.lines = self._orders.keys() - {DEFAULT}
@@ -168,7 +169,7 @@ class CandidateList:
         wider = ancestors(line) if line and parent_lines else ()
         if order := self._orders.get(line or DEFAULT):
             return PolicyInput(line, order.active, wider, order.members)
-        return PolicyInput(line, self._active, wider)
+        return PolicyInput(line, self._active, wider, (), self._sticky)
 
 
 def active_member(owner: Owner, config: Config) -> str | None:

@@ -22,6 +22,8 @@ def fallback_choice(domain: AccessDomain, pools: Members, config: Config) -> Cho
     match domain.all_down:
         case "servfail":  # resolvers then try another name server, or answer with stale data (RFC 8767)
             return Choice(Draw.FAIL, (), None, "servfail", (NOTHING_AVAILABLE, Reason("servfail")))
+        case "empty":  # clients then use the other IP version
+            return Choice(Draw.EMPTY, (), None, "empty", (NOTHING_AVAILABLE, Reason("empty_answer")))
         case "records":
             return _configured_records(domain)
         case _:

@@ -133,9 +133,9 @@ def _facts(t: Translator, document: Document, domain: AccessDomain) -> tuple[str
         references = [reference for reference in domain.pools if reference.pool == document.name]
         facts = [t.line(line) for reference in references for line in reference.lines]
         if len(document.addresses) > 1:
-            facts.append(policy_name(t, document.policy))
+            facts.append(policy_name(t, document.policy, sticky=document.sticky))
         return tuple(facts)
-    return domain.type, policy_name(t, domain.policy), f"{domain.ttl} s"
+    return domain.type, policy_name(t, domain.policy, sticky=domain.sticky), f"{domain.ttl} s"
 
 
 def _monitor_edges(state: ConsoleState, address: DocumentId) -> list[Edge]:

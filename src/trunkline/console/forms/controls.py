@@ -10,7 +10,7 @@ from nicegui import ui
 from trunkline.client import Json
 from trunkline.console.forms.members import MemberTable
 from trunkline.console.forms.related import FormContent, failover_time
-from trunkline.console.labels.layout import LAYOUTS, Field
+from trunkline.console.labels.layout import LAYOUTS, Field, can_stick
 from trunkline.console.parts.fields import Fields, Schema, input_text
 from trunkline.console.parts.formatting import field_label
 from trunkline.console.parts.widgets import Text
@@ -110,6 +110,8 @@ class Controls:
             self._values.pop(name, None)
         else:
             self._values[name] = value
+        if name == "policy" and not can_stick(self._values) and self._values.pop("sticky", False):
+            self.draw()  # the switch is hidden now, and must be off when it appears again
         if name == "protocol":
             self.draw()
         self._changed()

@@ -62,6 +62,7 @@ def _field_is(name: str, *wanted: Json) -> Callable[[Values], bool]:
 
 
 uses_weights = _policy_has("by_weight")
+can_stick = _policy_has("can_stick")
 uses_lines = _policy_has("by_line")
 
 POLICY = {
@@ -85,6 +86,7 @@ SEQUENCE_MODE = Field(
     choices={"preemptive": "Return to it", "non_preemptive": "Stay with the current one"},
     applies=_policy_has("keeps_active"),
 )
+STICKY = Field("sticky", "Sticky: a client network always gets the same one", applies=can_stick)
 
 ACCESS_DOMAIN = Layout(
     (
@@ -100,6 +102,7 @@ ACCESS_DOMAIN = Layout(
     (
         Field("ttl", "TTL", unit="s"),
         Field("policy", "Policy", choices=POLICY),
+        STICKY,
         SEQUENCE_MODE,
     ),
     (
@@ -112,6 +115,7 @@ ACCESS_DOMAIN = Layout(
                 "last_good": "The last answer with an address that was up",
                 "records": "Other records",
                 "servfail": "SERVFAIL",
+                "empty": "Empty answer: clients use the other IP version",
             },
         ),
         Field(
@@ -150,6 +154,7 @@ POOL = Layout(
     "addresses",
     (
         Field("policy", "Policy", choices=POLICY),
+        STICKY,
         Field("judgement", "Addresses that must be up", "else the pool is down", choices=JUDGEMENT),
         SEQUENCE_MODE,
     ),

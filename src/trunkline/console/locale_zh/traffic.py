@@ -10,6 +10,7 @@ TRAFFIC_REASONS = {
     "proxy_bad_header": "{sender} 发送的 PROXY 协议头无效 | 请让代理发送客户端的 IP 地址和传输协议，且协议头不超过 1,024 字节",
     "dns_overload": "到达的查询超过本节点的应答能力，部分查询丢失 | 请在查询日志中查找洪泛攻击并限制其速率，或用更多的 --threads 启动节点",
     "traffic_counted": "最近 {seconds} 秒的 DNS 查询，仅统计本节点",
+    "traffic_sticky": "每秒 {rate} 次查询启用了会话保持，按权重估算；少数查询量大的网段可能改变实际比例",
     "traffic_estimated": "每秒 {rate} 次查询所属的线路未单独计数，按网段大小估算",
     "traffic_left_out": "未计入查询较少的接入域名（每秒 {rate} 次）",
 }

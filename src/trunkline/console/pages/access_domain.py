@@ -130,6 +130,7 @@ CHOICE_REASONS = (
     "not_measured",
     "in_turn",
     "by_weight",
+    "by_network",
     "share",
     "first_pool",
 )

@@ -209,7 +209,7 @@ class _DomainTable:
 
         def show(row: DomainStatus) -> None:
             link = html_tag("a", {"class": "name", "href": object_path("access_domain", key)}, row.name)
-            name.show(link, span(f"{row.type} · {policy_name(t, row.policy)}", "quiet block"))
+            name.show(link, span(f"{row.type} · {policy_name(t, row.policy, sticky=row.sticky)}", "quiet block"))
             state = state_of(row)
             reason = "" if state in (UP, DISABLED) else t.reason(row.reason)
             state_cell.show(chip(t, state), span(reason, "quiet block why"))

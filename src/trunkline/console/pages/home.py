@@ -220,7 +220,10 @@ class _Domains:
             if row != shown:
                 previous_answers = {status.line: status.answer for status in shown.answers} if shown else {}
                 shown = row
-                name.show(link, span(f"{row.type} · {formatting.policy_name(t, row.policy)}", "quiet block"))
+                name.show(
+                    link,
+                    span(f"{row.type} · {formatting.policy_name(t, row.policy, sticky=row.sticky)}", "quiet block"),
+                )
                 state.show(chip(t, state_of(row)), span(t.reason(row.reason), "quiet block why"))
                 answers.show(_answer_list(t, row.answers, previous_answers))
 

@@ -334,7 +334,7 @@ def summary(t: Translator, row: ObjectStatus) -> str:
     if isinstance(row, MonitorStatus):
         port = f":{row.port}" if row.port else ""
         return f"{row.protocol}{port} · " + t("every {seconds} s", seconds=f"{row.interval:g}")
-    return f"{row.type} · {policy_name(t, row.policy)}"
+    return f"{row.type} · {policy_name(t, row.policy, sticky=row.sticky)}"
 
 
 def _pages(kind: str, list_title: str, object_title: str, icon: str, position: int) -> tuple[Page, Page]:

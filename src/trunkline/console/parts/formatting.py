@@ -37,9 +37,10 @@ POLICIES: Mapping[str, str] = {
 }
 
 
-def policy_name(t: Translator, policy: str) -> str:
+def policy_name(t: Translator, policy: str, *, sticky: bool = False) -> str:
     """The name of a policy, or its code if the console does not know the policy."""
-    return t(POLICIES.get(policy, policy))
+    name = t(POLICIES.get(policy, policy))
+    return t("{policy}, sticky", policy=name) if sticky else name
 
 
 def kind_name(t: Translator, kind: str) -> str:

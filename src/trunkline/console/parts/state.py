@@ -51,13 +51,13 @@ ALL_DOWN = State("down", "cancel", "All down")
 FAILOVER_RULES = ("default_line", "first_available", "parent_line")
 """The rules by which an answer comes from other pools, because the line's own pools are down."""
 
-ALL_DOWN_RULES = ("all_of_default_line", "all_of_first_pool", "last_good", "given_records", "servfail")
+ALL_DOWN_RULES = ("all_of_default_line", "all_of_first_pool", "last_good", "given_records", "servfail", "empty")
 """Rules of fallback answers while everything is down."""
 
 SKIPPING_STEPS = ("pool_down", "pools_down", "address_down", "addresses_down")
 """Steps of a choice that skip members which would otherwise be in the answer."""
 
-SHARED = ("in_turn", "by_weight")
+SHARED = ("in_turn", "by_weight", "by_network")
 """Steps of a choice that divide the queries among all available members."""
 
 _BY_HEALTH = {"ok": UP, "ok_alert": DEGRADED, "ok_no_monitor": NOT_MONITORED, "exceptional": DOWN}

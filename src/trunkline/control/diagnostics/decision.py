@@ -15,6 +15,7 @@ from itertools import pairwise
 import dns.rdatatype
 from dns.rdatatype import RdataType
 
+from trunkline.control.diagnostics.sticky import for_network
 from trunkline.control.diagnostics.times import MemberReasons, with_times
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
@@ -91,8 +92,8 @@ class Decision:
     line: str | None
     """The line that selected the members of a list. If no line did, and health differs by line, this is the line whose
     health counted."""
-    slower: MemberReasons = field(default_factory=dict)
-    """Why the policy `fastest` has not chosen available members."""
+    not_chosen: MemberReasons = field(default_factory=dict)
+    """Why the policy `fastest`, or a sticky list, has not chosen available members."""
 
 
 def keys_of(config: Config, names: Iterable[str], type_: str) -> Iterator[str]:
@@ -156,7 +157,13 @@ def with_present_times(state: DecisionState, decision: Decision, match: Match) -
         return decision
     measure = partial(state.ranker.measurements, client_lines=match.lines)
     choice, slower = with_times(decision.choice, decision.domain, state.config, measure)
-    return replace(decision, choice=choice, slower=slower)
+    return replace(decision, choice=choice, not_chosen=slower)
+
+
+def for_client(decision: Decision, client: str) -> Decision:
+    """The decision with only those members of sticky lists that this IP address gets."""
+    choice, not_drawn = for_network(decision.choice, client)
+    return replace(decision, choice=choice, not_chosen=decision.not_chosen | not_drawn)
 
 
 def why_unsteered(config: Config, names: Sequence[str], type_: str) -> Reason:
@@ -199,8 +206,8 @@ def _considered_pool(state: DecisionState, ref: PoolReference, decision: Decisio
     first = _comes_first(ref.pool, chosen_names, order)
     if chosen:
         reason = chosen.reason
-    elif status.available and ("", ref.pool) in decision.slower:
-        reason = decision.slower["", ref.pool]
+    elif status.available and ("", ref.pool) in decision.not_chosen:
+        reason = decision.not_chosen["", ref.pool]
     else:
         reason = why_not(ref, status, decision.domain.policy, choice.served, chosen_names, first=first)
     row = Considered(ref.pool, chosen is not None, status.available, str(status.health), str(reason), reason, ref.lines)
@@ -219,8 +226,8 @@ def _addresses(
         status = statuses[ref.address]
         is_chosen = ref.address in chosen_names
         reason = status.reason
-        if status.available and not is_chosen and (pool_name, ref.address) in decision.slower:
-            reason = decision.slower[pool_name, ref.address]
+        if status.available and not is_chosen and (pool_name, ref.address) in decision.not_chosen:
+            reason = decision.not_chosen[pool_name, ref.address]
         elif chosen and not is_chosen:
             first = _comes_first(ref.address, chosen_names, order)
             reason = why_not(ref, status, config.pools[pool_name].policy, chosen.served, chosen_names, first=first)

@@ -18,6 +18,7 @@ from trunkline.control.diagnostics.decision import (
     considered,
     drain_or_disable,
     find_decision,
+    for_client,
     why_unsteered,
     with_present_times,
 )
@@ -81,7 +82,7 @@ def _explain(state: DecisionState, type_: str, client: str, answer: DnsAnswer, a
     match = state.table.find(client)
     decision = find_decision(state, answer.names, type_, match)
     if decision:
-        decision = with_present_times(state, decision, match)
+        decision = for_client(with_present_times(state, decision, match), client)
     choice = decision.choice if decision else None
     reason = choice.reason if choice else why_unsteered(state.config, answer.names, type_)
     rule_name = None
@@ -127,8 +128,9 @@ def _expected_answer(state: DecisionState, name: str, type_: str, client: str) -
     decision = find_decision(state, names, type_, state.table.find(client))
     if decision is None:
         return DnsAnswer("", (), None, None, names)
-    rcode = "SERVFAIL" if decision.choice.draw is Draw.FAIL else "NOERROR"
-    return DnsAnswer(rcode, decision.choice.endpoints, decision.choice.answered_ttl(decision.domain.ttl), None, names)
+    choice = for_client(decision, client).choice
+    rcode = "SERVFAIL" if choice.draw is Draw.FAIL else "NOERROR"
+    return DnsAnswer(rcode, choice.endpoints, choice.answered_ttl(decision.domain.ttl), None, names)
 
 
 def _chain(config: Config, name: str, type_: str) -> list[str]:

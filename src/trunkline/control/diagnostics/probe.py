@@ -20,7 +20,7 @@ import dns.name
 import dns.query
 import dns.rcode
 
-from trunkline.control.diagnostics.decision import DecisionState, find_decision, keys_of, why_unsteered
+from trunkline.control.diagnostics.decision import DecisionState, find_decision, for_client, keys_of, why_unsteered
 from trunkline.control.diagnostics.explain import normalize_query, query_engine
 from trunkline.control.lookup import line_code
 from trunkline.errors import NotFound, NotReady
@@ -162,7 +162,7 @@ def _reason_and_rule(node: Node, names: tuple[str, ...], type_: str, client: str
         return node.reason, None
     state = DecisionState.now(node)
     if decision := find_decision(state, names, type_, state.table.find(client)):
-        return decision.choice.reason, decision.choice.rule_name
+        return for_client(decision, client).choice.reason, decision.choice.rule_name
     rule_name = ZONE_RECORDS if state.config.zone_of(names[0]) else None
     return why_unsteered(state.config, names, type_), rule_name
 

@@ -5,7 +5,9 @@ from __future__ import annotations
 from trunkline.control.documents.apply import require_document
 from trunkline.control.documents.change import Change, Draft
 from trunkline.control.documents.prepare import key_of
+from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
+from trunkline.documents.pool import Address, Pool
 from trunkline.documents.rename import RENAMABLE, renamed
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
@@ -29,6 +31,10 @@ def rename(key: Key, new_name: str) -> Change:
             raise DocumentError([Problem(f"{kind} {old_name}", "name", reason)])
         referrers = [updated for old_key, updated in by_old_key.items() if old_key != key]
         vacated_keys = [old_key for old_key, updated in by_old_key.items() if old_key != key_of(updated)]
-        return Draft(put=[document], carried_over=referrers, deleted=vacated_keys)
+        warnings = []
+        lists = (referrer for referrer in referrers if isinstance(referrer, Pool | AccessDomain))
+        if kind in (Address.kind, Pool.kind) and any(owner.sticky for owner in lists):
+            warnings.append(Problem(f"{kind} {old_name}", "name", Reason("renaming_moves_clients", name=old_name)))
+        return Draft(put=[document], carried_over=referrers, deleted=vacated_keys, warnings=tuple(warnings))
 
     return Change(derive, reason=f"rename {kind} {old_name} to {new_name}")

@@ -1,0 +1,99 @@
+"""Sticky answers: which member of a list a client network gets, by weighted rendezvous hashing.
+
+The engine makes this draw for each query; `engine/src/snapshot/sticky.rs` explains it. This module gives the members
+their keys, and repeats the draw for explanations. Both use only integers, and must agree in every bit.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import cache, lru_cache
+from hashlib import blake2b
+from ipaddress import IPv4Network, IPv6Network, ip_address, ip_network
+from typing import Literal, TypeVar
+
+from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.config import Config
+from trunkline.steering.choice import ChosenAddress, ChosenPool
+
+Network = IPv4Network | IPv6Network
+Kind = Literal["pool", "address"]
+Weighted = TypeVar("Weighted", ChosenPool, ChosenAddress)
+
+PREFIX_LENGTHS = {4: 24, 6: 48}
+"""The length of a client network, by IP version."""
+
+_64_BITS = 2**64 - 1
+_SEGMENTS = 256
+_FRACTION_BITS = 16
+_LONGEST_TIME = 11 << _FRACTION_BITS
+_SCALE_OF_WEIGHT_1 = 1 << 28
+
+
+def is_sticky(domain: AccessDomain, config: Config) -> bool:
+    """Whether the answers of an access domain can depend on the client's network, now or after a change of health."""
+    pools = (config.pools[ref.pool] for ref in domain.pools)
+    return domain.sticky or any(pool.sticky and pool.enabled for pool in pools)
+
+
+@lru_cache(maxsize=16_384)
+def member_key(kind: Kind, name: str) -> int:
+    """An odd number of 64 bits that identifies a member in every list, on every node.
+
+    The kind is part of it, so the draws among pools and among addresses are independent even if they have equal names.
+    """
+    digest = blake2b(f"{kind} {name}".encode(), digest_size=8).digest()
+    return int.from_bytes(digest) | 1
+
+
+def client_network(client: str) -> Network:
+    """The /24 or /48 of an IP address."""
+    address = ip_address(client)
+    return ip_network((address.packed, PREFIX_LENGTHS[address.version]), strict=False)
+
+
+def winner(network: Network, kind: Kind, members: Sequence[Weighted]) -> Weighted:
+    """The member that a network gets."""
+    number = int(network.network_address) >> (network.max_prefixlen - network.prefixlen)
+    network_hash = _mix(1 << network.prefixlen | number)
+
+    def rank(member: Weighted) -> tuple[int, int]:
+        key = member_key(kind, member.name)
+        return _time(network_hash * key & _64_BITS) * (_SCALE_OF_WEIGHT_1 // member.weight), key
+
+    return min(members, key=rank)
+
+
+def _mix(number: int) -> int:
+    """The output function of SplitMix64."""
+    number = (number ^ number >> 30) * 0xBF58_476D_1CE4_E5B9 & _64_BITS
+    number = (number ^ number >> 27) * 0x94D0_49BB_1331_11EB & _64_BITS
+    return number ^ number >> 31
+
+
+def _time(member_hash: int) -> int:
+    """About `-log2(1 - x)`, where x is the hash as a fraction of 1. It is a straight line within each segment."""
+    segment = member_hash >> 56
+    position = member_hash >> 40 & 0xFFFF
+    start = _time_at(segment)
+    increase = _time_at(segment + 1) - start
+    return (start << _FRACTION_BITS) + increase * position
+
+
+@cache
+def _time_at(segment: int) -> int:
+    """The time at the start of a segment."""
+    remaining = _SEGMENTS - segment
+    return _log2(_SEGMENTS) - _log2(remaining) if remaining else _LONGEST_TIME
+
+
+def _log2(number: int) -> int:
+    """The binary logarithm with `_FRACTION_BITS` bits after the point. Each squaring gives one more bit."""
+    logarithm = number.bit_length() - 1
+    mantissa = number << (31 - logarithm)
+    for _ in range(_FRACTION_BITS):
+        mantissa = mantissa * mantissa >> 31
+        bit = mantissa >> 32
+        mantissa >>= bit
+        logarithm = 2 * logarithm + bit
+    return logarithm
