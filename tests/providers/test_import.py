@@ -59,3 +59,23 @@ def test_servers_get_a_monitor_where_the_provider_has_none():
     result = run("dnspod", "dnspod-records.json", "--zone", "example.com", "--monitor", "https:8443")
     assert "{name: https 8443, protocol: https, port: 8443}" in result.stdout
     assert "monitors: [https 8443]" in result.stdout
+
+
+@pytest.mark.parametrize(
+    ("settings", "pools", "sticky_count", "messages"),
+    [
+        ("pool-lb-mode ratio", ["telecom", "unicom"], 2, ["became sticky answers", "clients return"]),
+        ("pool-lb-mode global-availability", ["telecom", "unicom"], 1, ["became sticky answers"]),
+        ("persist-cidr-ipv4 32", ["unicom"], 1, ["has persist-cidr-ipv4 32: sticky answers always use 24"]),
+        ("pool-lb-mode ratio", ["telecom"], 0, ["no choice by weight to make sticky", "clients return"]),
+    ],
+)
+def test_persistence_of_f5_makes_draws_by_weight_sticky(tmp_path, settings, pools, sticky_count, messages):
+    members = "".join(f"/Common/{pool} {{ }}\n" for pool in pools)
+    wide_ip = f"gtm wideip a /Common/shop.example.com {{\npersistence enabled\n{settings}\npools {{\n{members}}}\n}}\n"
+    export = tmp_path / "bigip_gtm.conf"
+    export.write_text((EXPORTS / "bigip_gtm.conf").read_text() + wide_ip)
+    result = run("f5", str(export), "--zone", "example.com")
+    assert result.exit_code == 0, result.output
+    assert result.stdout.count("sticky: true") == sticky_count
+    assert [message for message in messages if message not in " ".join(result.stderr.split())] == []

@@ -53,6 +53,7 @@ class Group:
     policy: str = "round_robin"
     weight: int = 1
     name: str = ""
+    sticky: bool = False
 
     @property
     def type(self) -> str:
@@ -122,8 +123,10 @@ class Conversion:
         default_policy = "source_nearest" if is_by_line else "round_robin"
         self.add_access_domain(name, type, ttl, groups, policy or default_policy)
 
-    def add_access_domain(self, name: str, type: str, ttl: int | None, groups: Sequence[Group], policy: str) -> None:
-        """Adds an access domain with its pools and addresses."""
+    def add_access_domain(
+        self, name: str, type: str, ttl: int | None, groups: Sequence[Group], policy: str, *, sticky: bool = False
+    ) -> None:
+        """Adds an access domain with its pools and addresses. `sticky` applies to the draw among its pools."""
         pools = [(self._pool(group), group) for group in groups]
         weights: dict[str, int] = defaultdict(int)
         for pool, group in pools:
@@ -137,6 +140,8 @@ class Conversion:
         else:
             references = [{"pool": pool} for pool in weights]
         body: Body = {"name": name, "type": type, "enabled": True, "policy": policy, "pools": references}
+        if sticky:
+            body["sticky"] = True
         if ttl:
             body["ttl"] = min(max(ttl, 1), MAX_TTL)
         self.documents["access_domains"][f"{name}/{type}"] = body
@@ -253,6 +258,8 @@ class Conversion:
         body: Body = {"type": group.type, "addresses": references}
         if len(group.servers) > 1:
             body["policy"] = group.policy
+        if group.sticky:
+            body["sticky"] = True
         if remark:
             body["remark"] = remark
         return self._named("pools", group.name or _name_of_pool(group.servers), body)

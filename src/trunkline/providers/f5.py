@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from trunkline.documents.dns_name import normalize_name
@@ -24,6 +24,9 @@ CONVERTIBLE_MODES = ("round-robin", "ratio", "topology", "global-availability")
 
 POLICIES = {"round-robin": "weight", "ratio": "weight", "topology": "source_nearest"}
 """The policy for the pools of a wide IP, by its mode. With any other mode, the pools are used in order."""
+
+PERSISTENCE_MASKS = {"persist-cidr-ipv4": "24", "persist-cidr-ipv6": "48"}
+"""The settings for the size of a client network, with the prefix lengths that sticky answers have."""
 
 MONITOR_RULE_WORDS = ("and", "none", "min", "of", "default")
 """Words in the setting `monitor` that are not the names of monitors."""
@@ -50,9 +53,8 @@ class _Config:
     def add_wide_ip(self, type: str, name: str, block: Block) -> None:
         """Adds the names of a wide IP."""
         domain = normalize_name(_short(name))
-        for setting, feature in (("rules", "iRules"), ("persistence", "persistence")):
-            if block.get(setting) and block[setting] not in ("disabled", "none"):
-                self.conversion.decide(domain, f"uses {feature}, which have no equivalent")
+        if _is_on(block, "rules"):
+            self.conversion.decide(domain, "uses iRules, which have no equivalent")
         mode = str(block.get("pool-lb-mode", "round-robin"))
         if mode not in CONVERTIBLE_MODES:
             self.conversion.decide(
@@ -62,16 +64,32 @@ class _Config:
         groups: list[Group] = []
         for pool, settings in pools:
             groups += self._groups(type, domain, pool, int(_setting(settings, "ratio", 1)), mode)
+        policy = POLICIES.get(mode, "sequence")
+        is_persistent = _is_on(block, "persistence")
+        sticky = is_persistent and policy == "weight" and len(groups) > 1
+        if is_persistent:
+            groups = [replace(group, sticky=group.policy == "weight") for group in groups]
+            self._explain_persistence(domain, block, is_converted=sticky or any(group.sticky for group in groups))
         ttls = [int(self._pool(type, pool).get("ttl", DEFAULT_TTL)) for pool, _ in pools]
         aliases = [normalize_name(_short(alias)) for alias in block.get("aliases") or {}]
         for served_name in (domain, *aliases):
             if "disabled" in block:
                 self.conversion.decide(served_name, "is disabled in the export: left out")
             elif groups:
-                policy = POLICIES.get(mode, "sequence")
-                self.conversion.add_access_domain(served_name, type.upper(), min(ttls), groups, policy)
+                self.conversion.add_access_domain(served_name, type.upper(), min(ttls), groups, policy, sticky=sticky)
             else:
                 self.conversion.decide(served_name, "has no pool with a member: left out")
+
+    def _explain_persistence(self, domain: str, block: Block, *, is_converted: bool) -> None:
+        """Notes how sticky answers differ from the persistence of a wide IP."""
+        no_state = "no state is kept, so clients return to their first server after it recovers"
+        if not is_converted:
+            self.conversion.decide(domain, f"uses persistence, but has no choice by weight to make sticky: {no_state}")
+            return
+        self.conversion.decide(domain, f"uses persistence, which became sticky answers for each /24 or /48: {no_state}")
+        for setting, length in PERSISTENCE_MASKS.items():
+            if str(block.get(setting, length)) != length:
+                self.conversion.decide(domain, f"has {setting} {block[setting]}: sticky answers always use {length}")
 
     def _pool(self, type: str, name: str) -> Block:
         return self.objects.get(f"pool {type}", {}).get(name, {})
@@ -244,6 +262,10 @@ def _http_fields(monitor: Block) -> Body:
     if monitor.get("recv") not in (None, "none", ""):
         body["body_text"] = monitor["recv"]
     return body
+
+
+def _is_on(block: Block, setting: str) -> bool:
+    return bool(block.get(setting)) and block[setting] not in ("disabled", "none")
 
 
 def _setting(block: Any, name: str, default: int) -> Any:
