@@ -83,6 +83,10 @@ BENCHMARKS = {
         "health checks with a tenth of a core; fails if a healthy server counts as down, or a hanging server as up",
         "python -m starved",
     ),
+    "sticky": Benchmark(
+        "instructions for a sticky answer, as a ratio to plain weights (needs valgrind); fails above 1.05",
+        "python -m sticky",
+    ),
     "writers": Benchmark(
         "writes at three nodes while one gets 50 a second and another is far away; fails above the limit",
         "python -m writers",

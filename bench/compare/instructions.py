@@ -12,6 +12,8 @@ from compare.workload import Files
 LOAD = Load(seconds=5.0, warm_up=0.001, rate=4_000)
 """A low rate, so that most queries are answered singly and not in batches that share the cost of a system call."""
 
+CACHEGRIND = ("valgrind", "-q", "--tool=cachegrind", "--cache-sim=no", "--trace-children=yes")
+
 
 def instructions(server: Server, files: Mapping[str, Files], query_types: Iterable[str]) -> dict[str, float]:
     """For each type of query: the instructions of a run with load less those of a run without, divided by the queries.
@@ -28,13 +30,12 @@ def _run(server: Server, files: Files | None) -> tuple[int, int]:
     for old in _outputs(server):
         old.unlink()
     fixed = ["env", "PYTHONHASHSEED=0"]
-    valgrind = ["valgrind", "-q", "--tool=cachegrind", "--cache-sim=no", "--trace-children=yes"]
     try:
-        server.start(None, under=[*fixed, *valgrind, f"--cachegrind-out-file={server.folder}/cachegrind.%p"])
+        server.start(None, under=[*fixed, *CACHEGRIND, f"--cachegrind-out-file={server.folder}/cachegrind.%p"])
         window = blast(server.port, files, LOAD) if files else None
     finally:
         server.stop()
-    total = sum(map(_summary, _outputs(server)))
+    total = sum(map(executed_instructions, _outputs(server)))
     answered = window.sent - window.lost if window else 0
     return total, answered
 
@@ -43,6 +44,6 @@ def _outputs(server: Server) -> list[Path]:
     return [*server.folder.glob("cachegrind.*")]
 
 
-def _summary(output: Path) -> int:
+def executed_instructions(output: Path) -> int:
     """Instructions executed by one process (`Ir`)."""
     return next(int(line.split()[1]) for line in output.read_text().splitlines() if line.startswith("summary:"))
