@@ -29,13 +29,13 @@ RELOAD_AFTER = 5.0
 """Seconds for which two nodes may answer differently from the same revision, because health reports take time."""
 
 ALERT_AFTER = 12.0
-"""Seconds of different answers after which an alert is sent. Before that, the node reloads everything."""
+"""Seconds of different answers after which an alert is sent. By then the differing node has tried a reload."""
 
 MAX_STATUS_AGE = 1.5 * HEARTBEAT
 """Seconds for which the last status of a node is used in comparisons."""
 
 REPORT_CLOCKS_AFTER = 1.5 * HEARTBEAT
-"""Seconds for which clocks must differ before that is reported, because a message may have been delayed."""
+"""Seconds for which clocks must differ before that is reported. One delayed message looks like a wrong clock too."""
 
 REPORT_LAG_AFTER = 10.0
 """Seconds for which a reachable node may answer from an older revision."""
@@ -59,7 +59,7 @@ class ClusterWatch:
         self._node = node
         self._members = members
         self._since: dict[tuple[str, str], float] = {}
-        """The monotonic time at which each problem began, by its code and the name of its node."""
+        """The monotonic time at which each problem began. The key is the problem's code and the node's name."""
         self._digests = RecentDigests(MAX_STATUS_AGE)
         node.share_alerts(members.is_alerting)
         node.unreadable_by_others = members.schemas.unreadable_by_others
@@ -96,10 +96,10 @@ class ClusterWatch:
     async def _compare(self) -> None:
         own_status = self._members.this()
         others = sorted(self._members.others(), key=lambda member: member.name)
-        alerting = self._members.alerting()
+        alerting_node = self._members.alerting()
         self._digests.add(own_status.digest, time.monotonic())
         self._node.review_documents()
-        if alerting.name == own_status.name:
+        if alerting_node.name == own_status.name:
             self._report_rollout(others)
             self._node.release_alerts(self._members.last_alert())
             self._report_others(own_status, others)
@@ -107,28 +107,28 @@ class ClusterWatch:
             self._report_rollout(())
             for code in (UNREACHABLE, DIFFERS, LAGS):
                 self._node.problems.clear(code)
-            await self._reload_if_different(own_status, alerting)
+            await self._reload_if_different(own_status, alerting_node)
 
     def _report_others(self, own_status: Member, others: Collection[Member]) -> None:
         """Reports the nodes that are unreachable, answer differently, or are behind."""
-        silent = [member for member in others if not member.reachable]
-        is_primary_silent = any(member.role is NodeRole.PRIMARY for member in silent)
-        behind = nodes_behind(own_status, others)
-        differing = []
-        lagging = []
+        unreachable = [member for member in others if not member.reachable]
+        is_primary_unreachable = any(member.role is NodeRole.PRIMARY for member in unreachable)
+        behind_now = nodes_behind(own_status, others)
+        differing_names = []
+        lagging_names = []
         for member in others:
             if self._lasts(DIFFERS, member.name, ALERT_AFTER, exists=self._differs(own_status, member)):
-                differing.append(member.name)
-            if self._lasts(LAGS, member.name, REPORT_LAG_AFTER, exists=member.name in behind):
-                lagging.append(member.name)
-        silent_reason = "primary_unreachable" if is_primary_silent else "nodes_unreachable"
-        self._report(UNREACHABLE, [member.name for member in silent], silent_reason)
-        self._report(DIFFERS, differing, "nodes_differ")
-        self._report(LAGS, lagging, "nodes_lag")
+                differing_names.append(member.name)
+            if self._lasts(LAGS, member.name, REPORT_LAG_AFTER, exists=member.name in behind_now):
+                lagging_names.append(member.name)
+        unreachable_code = "primary_unreachable" if is_primary_unreachable else "nodes_unreachable"
+        self._report(UNREACHABLE, [member.name for member in unreachable], unreachable_code)
+        self._report(DIFFERS, differing_names, "nodes_differ")
+        self._report(LAGS, lagging_names, "nodes_lag")
 
-    async def _reload_if_different(self, own_status: Member, alerting: Member) -> None:
-        name = alerting.name
-        if self._lasts(DIFFERS, name, RELOAD_AFTER, exists=self._differs(own_status, alerting)):
+    async def _reload_if_different(self, own_status: Member, alerting_node: Member) -> None:
+        name = alerting_node.name
+        if self._lasts(DIFFERS, name, RELOAD_AFTER, exists=self._differs(own_status, alerting_node)):
             log.warning(f"{name} gives different answers from the same revision: copying the configuration again")
             del self._since[DIFFERS, name]
             await self._reload()
@@ -159,9 +159,9 @@ class ClusterWatch:
     def _differs(self, own_status: Member, other: Member) -> bool:
         """Whether another node answers differently from the same revision. Empty digests are not compared.
 
-        The other node's digest is up to a heartbeat old, and a server may fail and recover again and again. So it is
-        compared with all recent digests of this node. A false alarm would copy all documents, and so delay the next
-        failover.
+        The other node's digest is up to a heartbeat old, and a flapping server may have changed the answers since then.
+        So that digest is compared with all recent digests of this node. A false alarm is costly: it makes a node copy
+        all documents again, which delays the next failover.
         """
         is_comparable = _is_current(other) and bool(own_status.digest and other.digest)
         return is_comparable and own_status.published == other.published and other.digest not in self._digests
@@ -178,34 +178,35 @@ class ClusterWatch:
     def _report_rollout(self, others: Iterable[Member]) -> None:
         """Reports that the rollout of new documents is held, at this node or at one of the `others`.
 
-        A reported problem lasts until the documents are applied. It does not end when newer documents begin to wait.
+        Once the problem is reported, it lasts until the documents are applied. So it also lasts if even newer documents
+        arrive, which turns the state of a node from HELD back to WAITING.
         """
         staged = self._node.staged
         is_reported = any(problem.code == ROLLOUT for problem in self._node.problems.present)
-        states = (RolloutState.HELD, RolloutState.WAITING) if is_reported else (RolloutState.HELD,)
-        held = [text(member.because) for member in others if member.reachable and member.rollout in states]
+        problem_states = (RolloutState.HELD, RolloutState.WAITING) if is_reported else (RolloutState.HELD,)
+        reasons = [text(member.because) for member in others if member.reachable and member.rollout in problem_states]
         if staged.is_late and staged.reason_with_remedy:
-            held.insert(0, staged.reason_with_remedy)
-        self._node.problems.note(ROLLOUT, held[0] if held else None)
+            reasons.insert(0, staged.reason_with_remedy)
+        self._node.problems.note(ROLLOUT, reasons[0] if reasons else None)
 
     def _report_clocks(self) -> None:
         """Reports clocks that differ. Every node does so, because no node knows which clock is right."""
-        wrong = self._members.wrong_clocks()
-        if self._lasts(CLOCKS, "", REPORT_CLOCKS_AFTER, exists=bool(wrong)):
-            largest_offset = max(abs(offset) for offset in wrong.values())
-            seconds = 10 * round(largest_offset / 10)  # the exact value varies with the delay of messages
-            reason = Reason("clocks_differ", nodes=tuple(sorted(wrong)), seconds=seconds)
+        offsets = self._members.wrong_clocks()
+        if self._lasts(CLOCKS, name="", seconds=REPORT_CLOCKS_AFTER, exists=bool(offsets)):
+            largest_offset = max(abs(offset) for offset in offsets.values())
+            seconds = 10 * round(largest_offset / 10)  # rounded, so that delays of messages do not change the text
+            reason = Reason("clocks_differ", nodes=tuple(sorted(offsets)), seconds=seconds)
             self._node.problems.report(CLOCKS, reason, log_update=False)
-        elif not wrong:
+        elif not offsets:
             self._node.problems.clear(CLOCKS)
 
     def _report(self, code: str, names: Sequence[str], reason_code: str) -> None:
-        """Reports a problem of some nodes, or clears it if there are none."""
+        """Reports a problem of the nodes with these names, or clears the problem if there are no names."""
         self._node.problems.note(code, Reason(reason_code, nodes=tuple(names)) if names else None)
 
 
 def nodes_behind(own_status: Member, others: Collection[Member]) -> set[str]:
-    """The nodes that should use the revision of this node, and do not.
+    """The names of the nodes that should already answer from this node's revision, but do not.
 
     The result is empty during a rollout. It is also empty while the primary is silent, even before the primary counts
     as unreachable.
@@ -217,5 +218,6 @@ def nodes_behind(own_status: Member, others: Collection[Member]) -> set[str]:
 
 
 def _is_current(member: Member) -> bool:
-    """Whether a node sent its status recently. Other nodes are not compared; they are only reported as unreachable."""
+    """Whether a node sent its status recently enough for a comparison. An older status says nothing about its
+    answers."""
     return member.heard is not None and time.time() - member.heard < MAX_STATUS_AGE

@@ -37,7 +37,7 @@ class DiffMismatch(TrunklineError):
 
 
 def with_diffs(write: Write) -> SentWrite:
-    """The write with a diff for each large object that changed little; the write itself if there is no such object."""
+    """Replaces each small change of a large object with a diff. A write without such changes is returned as it is."""
     changes = tuple(map(_change_as_diff, write.changes))
     if not any(isinstance(change, DiffChange) for change in changes):
         return write
@@ -50,7 +50,8 @@ def _change_as_diff(change: StoredChange) -> StoredChange | DiffChange:
 
 
 def applied(write: DiffWrite, texts_before: Texts) -> Write:
-    """The whole write, computed from the texts that its objects had before the write. Raises DiffMismatch."""
+    """Turns a write with diffs into a write with whole objects, by applying the diffs to `texts_before`: the texts of
+    the objects before the write. Raises DiffMismatch."""
     changes = []
     for change in write.changes:
         if isinstance(change, DiffChange):
@@ -63,20 +64,23 @@ def applied(write: DiffWrite, texts_before: Texts) -> Write:
 
 
 def reconstructed(write: DiffWrite, later_texts: Texts) -> Write:
-    """The whole write, computed from the texts that its objects had after the write. Raises DiffMismatch."""
+    """Turns a write with diffs into a write with whole objects, by undoing the diffs on `later_texts`: the texts of the
+    objects after the write. Raises DiffMismatch."""
     changes = []
     for change in write.changes:
         if isinstance(change, DiffChange):
             after = later_texts.get((change.kind, change.key), "{}")
             inverse = [Replacement(step.at, before=step.after, after=step.before) for step in reversed(change.diff)]
-            changes.append(StoredChange(change.kind, change.key, _patched(after, inverse), JsonObject(after)))
+            before = _patched(after, inverse)
+            changes.append(StoredChange(change.kind, change.key, before, JsonObject(after)))
         else:
             changes.append(change)
     return _verified(write, changes)
 
 
 def texts_after(write: SentWrite, texts_before: Texts, keys: Container[Key]) -> Texts:
-    """The texts of some objects after a write. Raises DiffMismatch."""
+    """The texts of the objects with these `keys` after a write, computed from their texts before. Raises
+    DiffMismatch."""
     texts = dict(texts_before)
     for change in write.changes:
         key = (change.kind, change.key)
@@ -97,7 +101,8 @@ def _verified(sent: DiffWrite, changes: Iterable[StoredChange]) -> Write:
 
 
 def request_with_diffs(request: WriteRequest, texts: Texts) -> DiffRequest | None:
-    """The request with a diff for each large object that changes little; None if there is no such object."""
+    """Replaces each small edit of a large object with a diff from its stored text in `texts`. Returns None if the
+    request has no such edit."""
     edits: list[Edit | DiffEdit] = []
     for edit in request.edits:
         text = _text_of(edit.body)
@@ -112,7 +117,8 @@ def request_with_diffs(request: WriteRequest, texts: Texts) -> DiffRequest | Non
 
 
 def whole_request(sent: DiffRequest, texts: Texts) -> WriteRequest:
-    """The request with whole objects. Raises DiffMismatch."""
+    """Applies the diffs of a request to the stored `texts`, which gives a request with whole objects. Raises
+    DiffMismatch."""
     edits = []
     for edit in sent.edits_with_diffs:
         if isinstance(edit, DiffEdit):
@@ -126,12 +132,12 @@ def whole_request(sent: DiffRequest, texts: Texts) -> WriteRequest:
 
 
 def diffed_keys(entries: Iterable[StoredChange | DiffChange | Edit | DiffEdit]) -> list[Key]:
-    """The objects that are sent as diffs."""
+    """The kinds and keys of the objects that are sent as diffs."""
     return [(entry.kind, entry.key) for entry in entries if isinstance(entry, DiffChange | DiffEdit)]
 
 
 def large_keys(edits: Iterable[Edit]) -> list[Key]:
-    """The objects that are large after these edits."""
+    """The kinds and keys of the objects that are large after these edits."""
     return [(edit.kind, edit.key) for edit in edits if is_large(_text_of(edit.body))]
 
 

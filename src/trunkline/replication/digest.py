@@ -12,6 +12,7 @@ class AnswersDigest:
 
     def __init__(self) -> None:
         self._name_hashes: dict[tuple[bytes, int], tuple[Steered, int]] = {}
+        """The answers of each name and record type in the last snapshot, with their hash."""
         self._plan_digests: dict[int, tuple[Plan, bytes]] = {}
         """Each plan with its digest, by the `id` of the plan."""
         self._last_snapshot: Snapshot | None = None
@@ -30,16 +31,18 @@ class AnswersDigest:
     def _compute(self, snapshot: Snapshot) -> str:
         former_hashes = self._name_hashes
         self._name_hashes = {}
-        used_plans = {id(steered.plan) for steered in snapshot.steered.values()}
-        self._plan_digests = {plan_id: entry for plan_id, entry in self._plan_digests.items() if plan_id in used_plans}
-        total = 0
+        used_plan_ids = {id(steered.plan) for steered in snapshot.steered.values()}
+        self._plan_digests = {
+            plan_id: entry for plan_id, entry in self._plan_digests.items() if plan_id in used_plan_ids
+        }
+        combined_hash = 0
         for key, steered in snapshot.steered.items():
-            former, name_hash = former_hashes.get(key, (None, 0))
-            if former is not steered:
+            former_steered, name_hash = former_hashes.get(key, (None, 0))
+            if former_steered is not steered:
                 name_hash = self._hash(steered)
             self._name_hashes[key] = steered, name_hash
-            total ^= name_hash  # XOR gives the same result in any order
-        return f"{total:016x}"
+            combined_hash ^= name_hash  # XOR gives the same result in any order
+        return f"{combined_hash:016x}"
 
     def _hash(self, steered: Steered) -> int:
         answers = repr((steered.name, steered.type, steered.ttl, steered.answers)).encode()
@@ -57,7 +60,7 @@ class AnswersDigest:
 
 
 class RecentDigests:
-    """The digests of one node during the last `seconds`."""
+    """The digests that the answers of this node have had during the last `seconds`."""
 
     def __init__(self, seconds: float) -> None:
         self._seconds = seconds
@@ -65,8 +68,8 @@ class RecentDigests:
 
     def add(self, digest: str, now: float) -> None:
         """Adds the current digest, and forgets old ones. `now` is a monotonic time."""
-        recent = {earlier: seen_at for earlier, seen_at in self._last_seen.items() if now - seen_at < self._seconds}
-        self._last_seen = {**recent, digest: now}
+        self._last_seen = {seen: at for seen, at in self._last_seen.items() if now - at < self._seconds}
+        self._last_seen[digest] = now
 
     def __contains__(self, digest: object) -> bool:
         return digest in self._last_seen

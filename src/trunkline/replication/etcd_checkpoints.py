@@ -1,4 +1,7 @@
-"""Checkpoints in etcd: copies of all documents, after which older writes can be deleted. `etcd_log.py` has the keys."""
+"""Checkpoints in etcd. A checkpoint is a copy of all documents, so the writes before it can be deleted.
+
+`etcd_log.py` lists the keys in etcd.
+"""
 
 from __future__ import annotations
 
@@ -20,18 +23,21 @@ MAX_DATABASE_BYTES = 200_000_000
 """Above this size of etcd's database, no writes are kept before a checkpoint. etcd's default limit is 2 GB."""
 
 ORPHANED_AFTER = 3600.0
-"""Seconds after which parts count as orphaned if their node has not stored the key that refers to them."""
+"""Seconds after which the parts of a large value count as orphaned if no key refers to them. A node stores the parts
+first and that key afterwards, and may fail in between."""
 
 MAX_DELETED_AT_ONCE = 100
-"""Writes that one request deletes. Thousands would exceed its time limit."""
+"""The most writes that one request deletes. Deleting thousands would exceed the time limit of the request."""
 
 MAX_SCANNED_AT_ONCE = 10
-"""Keys that one request reads in the search for orphaned parts. Each value may be large."""
+"""The most keys that one request reads in the search for orphaned parts. They are few, because each value may be
+large."""
 
 
 @dataclass(frozen=True, slots=True)
 class Checkpoint:
-    """The revision of a checkpoint, and the id and number of its parts."""
+    """What the key `checkpoint` holds: the revision of the documents, and the `id` and `count` of the parts that store
+    them."""
 
     revision: Revision = 0
     id: str = ""
@@ -57,7 +63,7 @@ class EtcdCheckpoints:
         """The documents of the last checkpoint."""
         checkpoint = await self.last()
         if not checkpoint.count:
-            return Copy(Contents(0, ()), None)
+            return Copy(Contents(revision=0, documents=()), last=None)
         return COPY.validate_json(await self._values.parts(checkpoint.id, checkpoint.count))
 
     async def store_parts(self, copy: Copy) -> tuple[str, bytes]:
@@ -71,36 +77,38 @@ class EtcdCheckpoints:
         parts_id, value = await self.store_parts(copy)
         replacement = Transaction(unchanged={former.key: former.changed}, put={former.key: value}, proof=former.key)
         result = await self._values.commit(replacement)
-        if not result.committed_at:  # another node was faster
+        if not result.committed_at:  # another node has saved a checkpoint meanwhile
             await self._values.delete_parts(parts_id)
             return
-        if former.changed:
+        if former.changed:  # 0 if this is the first checkpoint
             await self._values.delete_parts(_checkpoint_in(former).id)
-        retained = 0 if await self.is_database_large() else RETAINED_WRITES
-        await self._delete_writes(before=copy.contents.revision - retained)
+        retained_writes = 0 if await self.is_database_large() else RETAINED_WRITES
+        await self._delete_writes(before=copy.contents.revision - retained_writes)
         _, etcd_revision = await self._etcd.read(self._values.range("head"))
-        await self.compaction.compact(etcd_revision, earlier=former.changed or 1)
+        await self.compaction.compact(etcd_revision, earlier=former.changed or 1)  # etcd's revisions begin at 1
 
     async def is_database_large(self) -> bool:
         """Whether etcd's database is so large that a checkpoint should free space."""
         return await self._etcd.used_bytes() > MAX_DATABASE_BYTES
 
     async def delete_orphaned_parts(self) -> None:
-        """Deletes the parts of large values whose node failed before it stored their key."""
+        """Deletes the parts of large values that no key refers to, because their node failed before it stored the
+        key."""
         if time.monotonic() < self._scanned_at + ORPHANED_AFTER:
             return
-        present = await self._values.all_parts()
+        existing_ids = await self._values.all_parts()
         checkpoint = await self.last()
-        # The candidates existed at the last search too. Those that a write or an offer refers to are no orphans.
-        orphans = (self._scanned_parts & present) - {checkpoint.id}
-        for first, end in (("writes/", "writes0"), ("requests/", "requests0")):
-            keys = self._values.range(first, end, MAX_SCANNED_AT_ONCE)
+        # Only parts that existed at the last search too can be orphans. The loop removes those that a write or an offer
+        # refers to.
+        orphans = (self._scanned_parts & existing_ids) - {checkpoint.id}
+        for folder in ("writes", "requests"):
+            keys = self._values.range(f"{folder}/", f"{folder}0", MAX_SCANNED_AT_ONCE)
             while orphans and (items := await self._etcd.items(keys)):
                 orphans -= {id_of_parts(item.value) for item in items}
                 keys = replace(keys, first=_key_after(items[-1]))
         for parts_id in orphans:
             await self._values.delete_parts(parts_id)
-        self._scanned_parts = present
+        self._scanned_parts = existing_ids
         self._scanned_at = time.monotonic()
 
     async def _delete_writes(self, before: Revision) -> None:

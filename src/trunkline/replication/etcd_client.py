@@ -19,7 +19,7 @@ from trunkline.replication.etcd_transaction import Item, Range, Result, Transact
 from trunkline.runtime.threads import is_set_within
 
 TIMEOUT = 6.0
-"""Seconds until etcd counts as unreachable. The election of a new leader takes about two."""
+"""Seconds until etcd counts as unreachable. The election of a new leader takes about two seconds."""
 
 NEXT_MEMBER_AFTER = 1.0
 """Seconds without a response after which the request is also sent to the next member."""
@@ -28,7 +28,7 @@ RETRY_DELAY = 0.1
 """Seconds before a refused request is repeated."""
 
 # Status codes of gRPC
-INVALID_ARGUMENT = 3  # a wrong password, and also some tokens
+INVALID_ARGUMENT = 3  # etcd returns it for a wrong password, and for some invalid tokens
 UNKNOWN_LEASE = 5
 PERMISSION_DENIED = 7
 NO_SPACE = 8
@@ -38,7 +38,7 @@ UNAUTHENTICATED = 16  # a missing or expired token
 FINAL_CODES = {INVALID_ARGUMENT, UNKNOWN_LEASE, PERMISSION_DENIED, NO_SPACE, COMPACTED}
 """The codes that all members would return, so that trying another member does not help."""
 
-OUTDATED_TOKEN = (
+OUTDATED_TOKEN_MESSAGES = (
     "revision of auth store is old",
     "revision in header is old",
     "invalid auth token",
@@ -50,15 +50,15 @@ AUTHENTICATION_OFF = "authentication is not enabled"
 
 
 POLL_INTERVAL = 1.0
-"""Seconds between reads of a watched key. They are needed because a member that has lost its connection to the others
-sends no events."""
+"""Seconds between reads of a watched key. Watching alone is not enough, because a member that has lost its connection
+to the other members sends no events."""
 
 WATCH_RETRY_DELAY = 0.1
 """Seconds until a watch request is sent again after it has ended."""
 
 
 MAX_QUOTED_LENGTH = 200
-"""Characters of a response in plain text that an error quotes."""
+"""If a response is not JSON, the error message quotes at most this many characters of it."""
 
 
 class EtcdRefusal(Unreachable):
@@ -101,6 +101,7 @@ class EtcdClient:
         self._http = httpx.AsyncClient(timeout=TIMEOUT, transport=transport)
         self._login = EtcdLogin(self._http, user, password)
         self._last_member = 0
+        """The index in `urls` of the member that last responded successfully."""
 
     async def close(self) -> None:
         """Closes all connections."""
@@ -129,7 +130,7 @@ class EtcdClient:
         return transaction.result(response)
 
     async def put(self, key: str, value: bytes) -> None:
-        """Writes a key that no other client writes."""
+        """Writes a key without a condition. Use it only for keys where no other client's value can be lost."""
         await self._request("/v3/kv/put", {"key": encoded(key), "value": encoded(value)})
 
     async def delete(self, keys: Range) -> None:
@@ -151,8 +152,8 @@ class EtcdClient:
         status = await self._status()
         codes = []
         for error in status.get("errors", ()):
-            _, is_alarm, code = error.partition("alarm:")
-            if is_alarm:
+            _, alarm_marker, code = error.partition("alarm:")
+            if alarm_marker:
                 codes.append(code.strip())
         return codes
 
@@ -178,8 +179,8 @@ class EtcdClient:
             return {}
 
     async def watch(self, key: str, since: int) -> AsyncIterator[Any]:
-        """Yields a member's messages about changes of a key, from the etcd revision `since` on; with 0, from now on.
-        Ends when the member closes the connection."""
+        """Yields a member's messages about changes of a key, beginning at the etcd revision `since`. If `since` is 0,
+        only future changes are reported. Ends when the member closes the connection."""
         url = self.urls[self._last_member]
         body = {"create_request": {"key": encoded(key), "start_revision": since}}
         timeout = httpx.Timeout(TIMEOUT, read=None)
@@ -198,15 +199,16 @@ class EtcdClient:
         Every request must allow that; see Transaction.
         """
         problems: set[str] = set()
-        requests: set[asyncio.Task[_Response]] = set()
+        pending_requests: set[asyncio.Task[_Response]] = set()
         try:
             async with asyncio.timeout(TIMEOUT):
-                for number in itertools.count(self._last_member):
-                    requests.add(asyncio.create_task(self._request_from(number % len(self.urls), path, body)))
-                    done, requests = await asyncio.wait(
-                        requests, timeout=NEXT_MEMBER_AFTER, return_when=asyncio.FIRST_COMPLETED
+                for attempt in itertools.count(self._last_member):
+                    member_index = attempt % len(self.urls)
+                    pending_requests.add(asyncio.create_task(self._request_from(member_index, path, body)))
+                    finished_requests, pending_requests = await asyncio.wait(
+                        pending_requests, timeout=NEXT_MEMBER_AFTER, return_when=asyncio.FIRST_COMPLETED
                     )
-                    responses = [request.result() for request in done]
+                    responses = [request.result() for request in finished_requests]
                     for response in responses:
                         if not response.problem:
                             return response.body
@@ -216,30 +218,31 @@ class EtcdClient:
                         problems.add(response.problem)
                         await asyncio.sleep(RETRY_DELAY)
         except TimeoutError:
-            # Always choose the same problem, because each change of the message would be logged.
+            # `min` picks the same problem each time. A message that changed would be logged again and again.
             problem = min(problems, default="no member answers")
             raise Unreachable(f"etcd does not answer: {problem}") from None
         finally:
-            for request in requests:
+            for request in pending_requests:
                 request.cancel()
 
-    async def _request_from(self, number: int, path: str, body: Any) -> _Response:
-        url = self.urls[number]
+    async def _request_from(self, member_index: int, path: str, body: Any) -> _Response:
+        url = self.urls[member_index]
         try:
             headers = await self._login.headers(url)
             response = await self._http.post(url + path, json=body, headers=headers)
             result = _json_of(response)
         except httpx.HTTPError as error:
             problem = str(error) or "the connection closed: does it use TLS, as the URL says?"
-            return _Response(None, f"{url}: {problem}")
+            return _Response(body=None, problem=f"{url}: {problem}")
         if response.is_success:
-            self._last_member = number
+            self._last_member = member_index
             return _Response(result)
         message = result.get("message", response.reason_phrase)
         # etcd may report a denied permission without its code.
         code = PERMISSION_DENIED if "permission denied" in message else result.get("code")
-        is_final = not self._login.is_outdated(headers, result) and code in FINAL_CODES
-        return _Response(None, f"{url}: {message}", code if is_final else 0)
+        can_log_in_again = self._login.is_outdated(headers, result)
+        is_final = code in FINAL_CODES and not can_log_in_again
+        return _Response(body=None, problem=f"{url}: {message}", final_code=code if is_final else 0)
 
 
 def _json_of(response: httpx.Response) -> Any:
@@ -262,7 +265,7 @@ def _tls_verification(urls: Sequence[str]) -> Any:
 
 
 class EtcdLogin:
-    """The account at one etcd cluster. Without a user, no token is needed.
+    """Logs in at one etcd cluster, and keeps the token. Without a user, no token is needed.
 
     Tokens expire after some time. JWT tokens also expire with each change of users and roles.
     """
@@ -272,7 +275,7 @@ class EtcdLogin:
         self._account = {"name": user, "password": password}
         self._token: str | None = None
         self._logins: dict[str, asyncio.Task[None]] = {}
-        """The running logins, by member. etcd compares passwords slowly, so all requests wait for the same login."""
+        """The running logins, by the URL of the member. etcd checks passwords slowly, so requests share one login."""
 
     async def headers(self, url: str) -> Mapping[str, str]:
         """The headers with the token. Without a token, first logs in at the member at that URL. Raises Unauthorized."""
@@ -297,7 +300,7 @@ class EtcdLogin:
     def _forget_login(self, url: str, login: asyncio.Task[None]) -> None:
         del self._logins[url]
         if not login.cancelled():
-            login.exception()  # keeps asyncio from logging an error that the waiting requests have raised
+            login.exception()  # marks an error as retrieved, so asyncio does not log it; the waiting requests raise it
 
     async def _log_in(self, url: str) -> None:
         response = await self._http.post(f"{url}/v3/auth/authenticate", json=self._account)
@@ -310,9 +313,10 @@ class EtcdLogin:
         self._token = body.get("token", "")
 
     def is_outdated(self, headers: Mapping[str, str], error: Mapping[str, Any]) -> bool:
-        """Whether a request failed because of the token in its headers. If so, the next request logs in again."""
+        """Whether a request failed because the token in its headers is no longer valid. If that token is still in use,
+        it is forgotten, so that the next request logs in again."""
         message = error.get("message", "")
-        is_refused = error.get("code") == UNAUTHENTICATED or any(part in message for part in OUTDATED_TOKEN)
+        is_refused = error.get("code") == UNAUTHENTICATED or any(part in message for part in OUTDATED_TOKEN_MESSAGES)
         is_current_token = headers.get("Authorization", "") == (self._token or "")
         if is_refused and is_current_token:
             self._token = None
@@ -326,15 +330,17 @@ class EtcdWatch:
         self._etcd = etcd
         self._key = key
         self._changed = 0
+        """The etcd revision of the last change that the open request has reported."""
         self._event = asyncio.Event()
         self._following: asyncio.Task[None] | None = None
         self._last_since = 0
+        """The argument `since` of the last call of `wait`."""
 
     async def wait(self, since: int, within: float) -> None:
         """Returns when the key may have changed, or after `within` seconds.
 
-        `since` is the etcd revision that follows the last known change. A key with an older revision counts as changed
-        too: etcd has then lost its data, or was restored.
+        `since` is the etcd revision that follows the last known change. If the key turns out to be older than that
+        known change, it counts as changed too: etcd has then lost its data, or was restored from a backup.
         """
         if since < self._last_since:
             await self.close()  # etcd has lost data, so the changes that the watch has reported no longer count
@@ -347,8 +353,9 @@ class EtcdWatch:
             if await is_set_within(self._event, min(deadline - time.monotonic(), POLL_INTERVAL)):
                 continue
             item = await self._etcd.get(self._key)
-            if item.changed != since - 1:
-                await self.close()  # the next request goes to the member that has just answered
+            last_known_change = since - 1
+            if item.changed != last_known_change:
+                await self.close()  # the watch missed the change; the next watch goes to the member that just responded
                 return
 
     async def close(self) -> None:
@@ -364,7 +371,7 @@ class EtcdWatch:
             with suppress(TrunklineError):
                 async for result in self._etcd.watch(self._key, since):
                     revisions = [int(event["kv"]["mod_revision"]) for event in result.get("events", ())]
-                    if not since:  # the key may have changed at any time before this request
+                    if not since:  # this request shows no earlier changes, so assume that the key has just changed
                         revisions.append(int(result["header"]["revision"]))
                     if revisions:
                         self._changed = max(self._changed, *revisions)

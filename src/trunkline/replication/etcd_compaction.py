@@ -1,6 +1,7 @@
 """Removes the former values of keys from etcd, which keeps them until its history is compacted.
 
-Current versions of etcd let only the role root do that. For other users, etcd has to compact by itself.
+Current versions of etcd let only the role root compact the history. If the node logs in as another user, etcd must be
+configured to compact automatically.
 """
 
 from __future__ import annotations
@@ -13,11 +14,12 @@ from trunkline.reasons.reason import Reason
 from trunkline.replication.etcd_client import COMPACTED, EtcdClient, EtcdRefusal
 
 MAX_AUTOMATIC_INTERVAL = 3 * 3600.0
-"""The longest expected time in seconds between two automatic compactions of etcd. The manual recommends one hour."""
+"""The longest expected time in seconds between two automatic compactions of etcd. Our manual recommends one hour."""
 
 
 class Compaction:
-    """The compaction of one etcd cluster. `key` is any key that this node may read."""
+    """Compacts one etcd cluster, and notices if that fails. `key` is any key that this node may read; it is used to
+    test whether a revision still exists."""
 
     def __init__(self, etcd: EtcdClient, key: str, clock: Callable[[], float] = time.monotonic) -> None:
         self._etcd = etcd
@@ -27,7 +29,8 @@ class Compaction:
         self._target_revision = 0
         """The etcd revision before which history is not needed."""
         self._marker_revision = 0
-        """An etcd revision that exists only because compaction was refused. If it is gone, etcd has compacted."""
+        """An old etcd revision that the refused compaction would have removed. Once it is gone, etcd has compacted by
+        itself."""
         self._compacted_by_etcd = -math.inf
         """When this node last found that etcd had compacted by itself."""
 
@@ -45,7 +48,8 @@ class Compaction:
     async def compact(self, revision: int, earlier: int) -> None:
         """Removes the history before an etcd revision. Raises Unreachable.
 
-        If etcd refuses that, the `earlier` revision serves as a marker: when it is gone, etcd has compacted by itself.
+        `earlier` is any etcd revision before `revision`. If etcd refuses the compaction, `earlier` serves as a marker:
+        when it is gone, etcd has compacted by itself.
         """
         if not self.is_pending:
             self._marker_revision = earlier

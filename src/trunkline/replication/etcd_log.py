@@ -1,8 +1,8 @@
 """The write log of all documents in etcd, with these keys:
 
     head            {"revision", "digest"} of the last write
-    writes/N        the write of revision N; with diffs if all nodes read them
-    tokens/T        the write that was made with the idempotency key T; deleted after some hours
+    writes/N        the write of revision N; with diffs if all nodes can read diffs
+    tokens/T        the outcome of the request with the idempotency key T; deleted after some hours
     checkpoint      {"revision", "id", "count"} of a copy of all documents, which is stored in parts
     parts/ID/I      part I of the large value ID: a checkpoint or a large write
 
@@ -36,13 +36,14 @@ WATCH_TIMEOUT = 25.0
 """Seconds to wait for the next write."""
 
 MAX_BATCH_SIZE = 100
-"""Writes that one request reads."""
+"""The most writes that one request reads."""
 
 MAX_READ_BYTES = 2_000_000
 """The most bytes that are read together, so that a slow connection transfers them within the time limit."""
 
 KEY_LIFETIME = 4 * 3600
-"""Seconds for which a client can repeat a write. To save space, idempotency keys do not last as long as the history."""
+"""Seconds for which etcd keeps an idempotency key, and so for which a client can safely repeat a write. To save space,
+this is shorter than the history lasts."""
 
 LEASE_SHARED_FOR = 3600.0
 """Seconds for which new idempotency keys share one lease."""
@@ -63,22 +64,20 @@ class Head:
 
 @dataclass(frozen=True, slots=True)
 class Appended:
-    """The outcome of an attempt to append a write.
-
-    head     the new last write; None if the write was not appended
-    use      set if another node has made the write already
-    others   the first of the writes that other nodes appended earlier
-    offers   the requests that other nodes have left
-    """
+    """The outcome of an attempt to append a write."""
 
     head: Head | None
+    """The new last write; None if the write was not appended."""
     use: UsedToken | None = None
+    """The stored use of the idempotency key, if another node has made this write already."""
     others: Sequence[SentWrite] = ()
+    """If other nodes were faster: the first few writes that they appended."""
     offers: Sequence[Item] = ()
+    """If the write was appended: the requests that other nodes have offered; see `etcd_offers.py`."""
 
 
 class EtcdLog:
-    """The log under a key prefix."""
+    """Reads and appends to the write log under one key prefix of etcd."""
 
     def __init__(self, etcd: EtcdClient, prefix: str) -> None:
         self.name = f"etcd at {', '.join(etcd.urls)}"
@@ -92,8 +91,9 @@ class EtcdLog:
         self._lease = 0
         self._lease_shared_until = 0.0
         self._batch_size = 4
+        """How many writes the next request reads. `_read_from` adapts it to the size of the writes."""
         self._batch_bytes = 0
-        """The size of the writes that were read last."""
+        """The total size of the writes that were parsed last."""
         self._last_value = b""
         """The stored value of the last write that `writes` returned."""
 
@@ -132,14 +132,15 @@ class EtcdLog:
         if head.revision == after:
             _require_same_write(after, digest, head.digest)
             await self._watch.wait(head.changed + 1, WATCH_TIMEOUT)
-            if self.seen != head:  # this node has made the write itself, or is about to copy it
+            if self.seen != head:  # this node appended during the wait, and `EtcdSource` updates the copy itself
                 return Writes(())
             head, items = await self._read_from(after)
         if head.revision < after:
             raise Conflict(Reason("etcd_is_older", revision=after, found=head.revision))
         if head.revision == after:
             return Writes(())
-        # The items begin with the last write of the copy, unless it was deleted. That write must be the same in both.
+        # The first item is the write that the copy ends with, unless etcd has deleted it. It must match the copy's
+        # write.
         if after and items and _revision_of(items[0]) == after:
             last_copied = items.pop(0)
             if last_copied.value != self._last_value:  # parsing a large write again would be slow
@@ -154,7 +155,8 @@ class EtcdLog:
         return Writes(tuple(writes))
 
     async def whole_writes(self, after: Revision, digest: str) -> Writes:
-        """See Source.whole_writes. The log has only the diffs, so this applies them to the last checkpoint."""
+        """See Source.whole_writes. etcd stores only the diffs, so the whole objects are rebuilt from the last
+        checkpoint and the writes since then."""
         batch = await self.writes(after, digest)
         if not batch.writes:
             return batch
@@ -184,15 +186,15 @@ class EtcdLog:
     async def append(
         self, write: SentWrite, key: IdempotencyKey | None, head: Head, offer: Offer | None = None
     ) -> Appended:
-        """Adds the write that follows `head`, if `head` is still the last write and the idempotency key is unused.
-        Otherwise it leaves the `offer` to the other nodes.
+        """Appends a write, on condition that `head` is still the last write and the idempotency key is unused. If the
+        condition fails, the `offer` is stored instead, so that a faster node makes the write.
 
-        The idempotency key is stored even if the write has no changes. Raises Unreachable if the request failed and the
-        write cannot be found.
+        The idempotency key is stored even if the write has no changes. Raises Unreachable if the request failed and
+        etcd shows no sign that the write was made.
         """
-        if not (write.changes or key):
-            current = await self.head()
-            return Appended(current if current.revision == head.revision else None)
+        if not write.changes and not key:  # there is nothing to store, so only the condition is checked
+            current_head = await self.head()
+            return Appended(head=current_head if current_head.revision == head.revision else None)
         digest = digest_of(write) if write.changes else head.digest
         entries = {"head": encoded_json({"revision": write.revision, "digest": digest})}
         if key:
@@ -201,7 +203,7 @@ class EtcdLog:
         if write.changes:
             stored_write = await self._values.stored(WRITE.dump_json(write))
             entries[write_key(write.revision)] = stored_write
-        proof = _use_name(key) if key and not write.changes else write_key(write.revision)
+        proof = _use_name(key) if key and not write.changes else write_key(write.revision)  # see Transaction
         checked_key = offer.key if offer else key
         reads_on_failure = [
             self._values.range("head"),
@@ -219,20 +221,26 @@ class EtcdLog:
         result = await self._commit(transaction)
         if result.committed_at:
             self.seen = Head(write.revision, digest, result.committed_at)
-            return Appended(self.seen, offers=result.items(0))
+            offers = result.items(0)  # the only range in `then`
+            return Appended(self.seen, offers=offers)
         await self._values.discard(stored_write)
         return await self._not_appended(result, checked_key)
 
     async def _not_appended(self, result: Result, key: IdempotencyKey | None) -> Appended:
-        """The outcome of a failed transaction. Its reads are: 0 the head, 1 the next writes, 2 the idempotency key."""
-        self.seen = _head_in(result.items(0))  # if the head was not read, the next attempt reads it
+        """The outcome of a transaction whose condition failed. `result` has the reads of `reads_on_failure` in
+        `append`."""
+        head_items = result.items(0)
+        next_writes = result.items(1)
+        key_items = result.items(2)
+        self.seen = _head_in(head_items)  # if the head was not read, the next attempt reads it
         if key is None:
             use = None
         elif result.ranges:
-            use = _use_in(result.items(2), key)
-        else:  # a full etcd returns no reads; without this request, a write that was made would be attempted forever
+            use = _use_in(key_items, key)
+        else:
+            # A full etcd returns no reads. Without this extra request, a write that was made would be repeated forever.
             use = await self.use_of(key)
-        return Appended(None, use, await self._parse_writes(result.items(1)))
+        return Appended(head=None, use=use, others=await self._parse_writes(next_writes))
 
     async def use_of(self, key: IdempotencyKey) -> UsedToken | None:
         """The write that was made with an idempotency key. Raises Conflict if the key belongs to another request."""
@@ -245,7 +253,8 @@ class EtcdLog:
             raise Conflict("there is nothing to move: the store is empty")
         _, checkpoint = await self.checkpoints.store_parts(copy)
         head = encoded_json({"revision": copy.last.revision, "digest": digest_of(copy.last)})
-        transaction = await self._transaction(Head(0, ""), {"checkpoint": checkpoint, "head": head}, "checkpoint")
+        entries = {"checkpoint": checkpoint, "head": head}
+        transaction = await self._transaction(Head(revision=0, digest=""), entries, proof="checkpoint")
         result = await self._commit(transaction)
         if not result.committed_at:
             raise Conflict("another node began to write to this prefix meanwhile")
@@ -259,7 +268,7 @@ class EtcdLog:
             return Reason("etcd_full" if "NOSPACE" in alarms else "etcd_alarm", alarms=tuple(alarms))
         if self._values.has_failed_commit:
             try:
-                await self._etcd.put(self._values.key("trial"), b"")
+                await self._etcd.put(self._values.key("trial"), b"")  # tests whether etcd takes writes again
             except Unreachable as error:
                 # This user may not be allowed to see alarms, so the error code counts too.
                 is_full = isinstance(error, EtcdRefusal) and error.code == NO_SPACE
@@ -272,12 +281,13 @@ class EtcdLog:
         request must end before its time limit."""
         batch_size = self._batch_size
         self._batch_size = max(batch_size // 4, 2)  # if this request times out, the next one uses this smaller size
-        writes = self._values.range(write_key(max(revision, 1)), "writes0", batch_size)
-        (head_items, write_items), _ = await self._etcd.read(self._values.range("head"), writes)
+        write_range = self._values.range(write_key(max(revision, 1)), "writes0", batch_size)
+        (head_items, write_items), _ = await self._etcd.read(self._values.range("head"), write_range)
         self.seen = _head_in(head_items)
         average_bytes = sum(len(item.value) for item in write_items) // max(len(write_items), 1)
-        fitting = max(MAX_READ_BYTES // max(average_bytes, 1), 2)
-        self._batch_size = min(fitting, 2 * batch_size, MAX_BATCH_SIZE)
+        # A batch has at least two writes, because the first is the one that the copy has already.
+        writes_that_fit = max(MAX_READ_BYTES // max(average_bytes, 1), 2)
+        self._batch_size = min(writes_that_fit, 2 * batch_size, MAX_BATCH_SIZE)
         return self.seen, list(write_items)
 
     async def _parse_writes(self, items: Iterable[Item]) -> list[SentWrite]:
@@ -294,13 +304,15 @@ class EtcdLog:
         return writes
 
     async def _is_checkpoint_smaller(self, after: Revision, next_writes: Sequence[SentWrite]) -> bool:
-        """Whether copying the last checkpoint takes fewer bytes than copying all writes up to it. Their size is
-        estimated from the next writes."""
+        """Whether copying the last checkpoint takes fewer bytes than copying all writes between `after` and that
+        checkpoint. The size of those writes is estimated from `next_writes`."""
         if self._batch_bytes < MAX_READ_BYTES // 2:
-            return False  # a few small writes are copied soon
+            return False  # the writes are few or small, so copying them does not take long
         checkpoint = await self.checkpoints.last()
         bytes_per_write = self._batch_bytes / len(next_writes)
-        return checkpoint.count * PART_BYTES < (checkpoint.revision - after) * bytes_per_write
+        checkpoint_bytes = checkpoint.count * PART_BYTES
+        writes_to_checkpoint = checkpoint.revision - after
+        return checkpoint_bytes < writes_to_checkpoint * bytes_per_write
 
     async def _transaction(self, head: Head, entries: Mapping[str, bytes], proof: str) -> Transaction:
         """The transaction that stores the entries if `head` has not changed, and their idempotency key is unused."""
@@ -309,7 +321,7 @@ class EtcdLog:
         leases = {}
         for name in entries:
             if name.startswith("tokens/"):
-                unchanged[etcd_key(name)] = 0
+                unchanged[etcd_key(name)] = 0  # revision 0 means that the key must not exist
                 leases[etcd_key(name)] = await self._current_lease()
         values = {etcd_key(name): value for name, value in entries.items()}
         return Transaction(unchanged, values, etcd_key(proof), leases)
@@ -318,7 +330,7 @@ class EtcdLog:
         try:
             return await self._values.commit(transaction)
         except Unreachable:
-            self._lease_shared_until = 0.0  # the lease may be unknown, if etcd was set up again
+            self._lease_shared_until = 0.0  # get a new lease next time: a reinstalled etcd does not know this one
             raise
 
     async def _current_lease(self) -> int:
@@ -334,7 +346,10 @@ def _revision_of(item: Item) -> Revision:
 
 
 def _head_in(items: Sequence[Item]) -> Head:
-    return Head(**json.loads(items[0].value), changed=items[0].changed) if items else Head(0, "")
+    if not items:
+        return Head(revision=0, digest="")
+    (item,) = items
+    return Head(**json.loads(item.value), changed=item.changed)
 
 
 def _require_same_write(revision: Revision, local_digest: str, etcd_digest: str) -> None:

@@ -2,8 +2,9 @@
 
     requests/T    a request with the idempotency key T. The node that makes the write deletes it, and adds tokens/T
 
-In the time that a distant node needs to read the last write and send its own, a nearer node makes several writes. So
-the distant node leaves its request in etcd. The nearer node finds the request with its next write, and executes it.
+While a distant node reads the last write and sends its own, a nearer node can make several writes, so the distant node
+might never succeed. It therefore leaves its request in etcd as an *offer*. The nearer node finds the offer with its
+next write, and makes the offered write too.
 """
 
 from __future__ import annotations
@@ -25,13 +26,14 @@ MAX_OFFER_BYTES = 100_000
 """Larger requests are stored in parts: together with a write they would exceed the limit of etcd."""
 
 MAX_EARLY_EDITS = 10
-"""The most edits with which a request is offered at its first attempt."""
+"""A request with at most this many edits is offered at its first attempt. A larger one is offered only after an attempt
+has failed."""
 
 MAX_OFFERS_PER_WRITE = 10
 """The most requests that a node executes for others after a write of its own."""
 
 OFFER_LIFETIME = 180
-"""Seconds after which the request of a failed node is deleted."""
+"""Seconds after which etcd deletes an offer, in case its node has failed."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,7 +45,7 @@ class Offer:
 
 
 class EtcdOffers:
-    """The offers under a key prefix."""
+    """Stores, reads and deletes the offers under one key prefix of etcd."""
 
     def __init__(self, etcd: EtcdClient, values: EtcdValues) -> None:
         self._etcd = etcd
@@ -62,8 +64,10 @@ class EtcdOffers:
         return self._values.key(f"requests/{key.value}")
 
     async def prepare(self, request: WriteRequest, *, is_late: bool) -> Offer | None:
-        """The offer to store if a request fails. A large request is only offered if it `is_late`: other nodes were
-        faster in an earlier attempt."""
+        """Prepares the offer that is stored if the next attempt fails; None if the request is not offered.
+
+        A large request is only offered if it `is_late`, which means that another node was faster in an earlier attempt.
+        """
         is_large = len(request.edits) > MAX_EARLY_EDITS or bool(large_keys(request.edits))
         if request.token is None or (is_large and not is_late):
             return None
@@ -73,14 +77,14 @@ class EtcdOffers:
         return Offer(request.token, await self._values.stored(value, MAX_OFFER_BYTES))
 
     def placing(self, offer: Offer) -> Transaction | None:
-        """The transaction that stores an offer; None without a lease. It stores nothing if the write was already made,
-        because a duplicate of the request may arrive late."""
+        """The transaction that stores an offer; None if there is no lease. The transaction stores nothing if the write
+        has been made, because a duplicate of it may reach etcd late."""
         if not self._lease:
             return None
         etcd_key = self.etcd_key(offer.key)
-        unused = {self._values.key(f"tokens/{offer.key.value}"): 0}
+        key_is_unused = {self._values.key(f"tokens/{offer.key.value}"): 0}
         return Transaction(
-            unchanged=unused, put={etcd_key: offer.value}, proof=etcd_key, leases={etcd_key: self._lease}
+            unchanged=key_is_unused, put={etcd_key: offer.value}, proof=etcd_key, leases={etcd_key: self._lease}
         )
 
     async def withdraw(self, offer: Offer) -> None:

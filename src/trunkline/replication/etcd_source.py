@@ -31,7 +31,8 @@ CHECKPOINT_AFTER = 5000
 """Writes after which all documents are saved in etcd again, so that etcd's older writes can be deleted."""
 
 CHECKPOINT_INTERVAL = 60.0
-"""Average seconds between checks whether a checkpoint is needed. The time is random, so that nodes do not coincide."""
+"""Average seconds between checks whether a checkpoint is needed. Each delay is random, so that nodes rarely save a
+checkpoint at the same time."""
 
 REFUSAL_CHECK_INTERVAL = 5.0
 """Seconds between checks whether etcd takes writes."""
@@ -44,7 +45,8 @@ MAX_SEEN_OFFERS = 1000
 
 
 class EtcdSource:
-    """Implements Source with the log in etcd, for the node of a `store`."""
+    """Implements Source with the write log in etcd. `store` is this node's store, which keeps a copy of the
+    documents."""
 
     def __init__(self, shared: EtcdLog, store: ReplicatedStore) -> None:
         self.name = shared.name
@@ -59,7 +61,7 @@ class EtcdSource:
         """Whether every node can read diffs in the log; Mesh sets it."""
         self._writing = asyncio.Lock()
         self._offers: asyncio.Queue[Item | None] = asyncio.Queue()
-        """The requests that other nodes have left; None after `close`."""
+        """The requests that other nodes have offered. `close` adds None, to wake `next_offer`."""
         self._seen_offers: deque[str] = deque(maxlen=MAX_SEEN_OFFERS)
         self._checkpoint_task: asyncio.Task[None] | None = None
         self._next_refusal_check = 0.0
@@ -70,7 +72,7 @@ class EtcdSource:
         self._store.follow(self)
         await self._store.start()
         self._checkpoint_task = asyncio.create_task(restart_on_error(self._keep_log_small, "checkpoints in etcd"))
-        with suppress(StoreNotWritable, TimeoutError):  # the copy is enough to start with
+        with suppress(StoreNotWritable, TimeoutError):  # the node can start with an outdated copy
             async with asyncio.timeout(JOIN_TIMEOUT):
                 await self._store.catch_up()
 
@@ -96,7 +98,7 @@ class EtcdSource:
             writes = await self._store.history(limit=1, before=use.revision + 1)
             if writes:
                 return writes[0]
-        return Write(use.revision, use.at, use.by, use.why, ())
+        return Write(use.revision, use.at, use.by, use.why, changes=())
 
     async def refusal(self) -> Reason | None:
         """See Source.refusal. etcd may respond but accept no writes, for example when it has no space."""
@@ -122,10 +124,10 @@ class EtcdSource:
         """Saves a checkpoint if there were many or large writes since the last checkpoint."""
         checkpoints = self.shared.checkpoints
         await checkpoints.compaction.repeat()
-        new_writes = self._local_copy.revision - (await checkpoints.last()).revision
+        writes_since_checkpoint = self._local_copy.revision - (await checkpoints.last()).revision
         # Without compaction, each checkpoint only takes more space.
-        frees_space = new_writes > 0 and not checkpoints.compaction.is_pending
-        if new_writes >= CHECKPOINT_AFTER or (frees_space and await checkpoints.is_database_large()):
+        frees_space = writes_since_checkpoint > 0 and not checkpoints.compaction.is_pending
+        if writes_since_checkpoint >= CHECKPOINT_AFTER or (frees_space and await checkpoints.is_database_large()):
             await checkpoints.save(await copy_of(self._store))
 
     async def next_offer(self) -> WriteRequest:
@@ -134,7 +136,7 @@ class EtcdSource:
         while True:
             item = await self._offers.get()
             if item is None:
-                self._offers.put_nowait(None)
+                self._offers.put_nowait(None)  # so that later calls raise too
                 raise StoreUnreadable(Reason("store_closed"))
             if request := await self.shared.offers.request_in(item):
                 return request
@@ -146,9 +148,10 @@ class EtcdSource:
             return await self._append(request, recheck, cleanup)
 
     async def _append(self, request: WriteRequest, recheck: Recheck | None, cleanup: AsyncExitStack) -> Revision:
-        """Appends a write to the log. Whenever another node is faster, the write is offered to the other nodes, checked
-        again and repeated. `cleanup` discards the offer."""
+        """Appends a write to the log. Whenever another node is faster, this offers the write to the other nodes, checks
+        it against the newer documents, and tries again. The deletion of the offer's parts is added to `cleanup`."""
         offer_key = request.token or IdempotencyKey.of(str(uuid4()), b"")
+        # Another node makes the write at a later revision, so the write must not depend on one exact revision.
         can_be_offered = recheck is not None or request.expected is None
         key = request.token
         expected = request.expected
@@ -162,6 +165,7 @@ class EtcdSource:
             except Conflict:
                 if offer:
                     await self.shared.offers.withdraw(offer)
+                # The conflict may be with this very write, if another node or an earlier request has made it.
                 use = await self.shared.use_of(offer_key) if offer or key else None
                 if use:
                     return use.revision
@@ -184,7 +188,7 @@ class EtcdSource:
             if outcome.use:
                 return outcome.use.revision
             if offer:
-                key = offer_key  # another node may make the write from now on
+                key = offer_key  # another node may now make the write; the key keeps it from being made twice
             is_late = True
 
     async def _for_log(self, write: Write) -> SentWrite:
@@ -201,13 +205,13 @@ class EtcdSource:
         if recheck is None or expected == head.revision:
             require_store_revision(expected, head.revision)
             return head, expected
-        checked = await recheck(head.revision)
-        newest = await self._current_head()
-        if newest.revision == checked:
-            return newest, checked
-        # Other nodes wrote during the check. Checking again might never end, if they always write sooner. So return the
-        # outdated head: the attempt then fails, and leaves its offer to those nodes.
-        return head, checked
+        checked_revision = await recheck(head.revision)
+        newest_head = await self._current_head()
+        if newest_head.revision == checked_revision:
+            return newest_head, checked_revision
+        # Other nodes wrote during the check. If they are always faster, checking again would never end. So return the
+        # outdated head: the attempt then fails, and stores its offer for those nodes.
+        return head, checked_revision
 
     def _queue_offers(self, items: Iterable[Item]) -> None:
         for item in items:
@@ -216,9 +220,10 @@ class EtcdSource:
                 self._offers.put_nowait(item)
 
     async def _current_head(self) -> Head:
-        """The head of the log, as soon as the copy has all writes up to it. The next write is based on the copy.
+        """Waits until the local copy has all writes in etcd, because the next write is based on it. Returns the head.
 
-        Raises StoreNotWritable if etcd lacks writes of the copy, or the copy does not get the writes in etcd.
+        Raises StoreNotWritable if etcd lacks writes that the copy has, or if etcd's writes do not reach the copy in
+        time.
         """
         local_copy = self._local_copy
         while not self.shared.seen.is_at(local_copy.revision, local_copy.digest):
@@ -231,8 +236,9 @@ class EtcdSource:
         return self.shared.seen
 
     async def _require_copied_write(self) -> None:
-        """Raises StoreNotWritable if etcd lacks the last write of the copy. Conflict would make the caller retry."""
+        """Raises StoreNotWritable if etcd lacks the last write of the copy. It does not raise Conflict, because the
+        caller would then retry in vain."""
         try:
             await self.shared.require_write(self._local_copy.revision, self._local_copy.digest)
-        except Conflict as loss:
-            raise StoreNotWritable(Reason("source_not_writable", name=self.name, error=reason_of(loss))) from None
+        except Conflict as conflict:
+            raise StoreNotWritable(Reason("source_not_writable", name=self.name, error=reason_of(conflict))) from None

@@ -41,14 +41,16 @@ class Range:
 
 @dataclass(frozen=True, slots=True)
 class Result:
-    """The result of a transaction. `committed_at` is the etcd revision of its changes, 0 if it was not committed.
-    `ranges` has the keys of each range that it read; it is empty if the result was found by reading back."""
+    """The result of a transaction."""
 
     committed_at: int
+    """The etcd revision of the transaction's changes; 0 if it was not committed."""
     ranges: Sequence[Sequence[Item]]
+    """The keys of each range that was read. Empty if the response was lost, and the outcome was found out
+    afterwards."""
 
     def items(self, position: int) -> Sequence[Item]:
-        """The keys of the range at a position; none if that range was not read."""
+        """The keys of the range with this index in `ranges`; empty if that range was not read."""
         return self.ranges[position] if position < len(self.ranges) else ()
 
 
@@ -59,9 +61,9 @@ class Transaction:
     If the condition holds, it writes the keys in `put`, deletes the keys in `delete`, and reads the ranges in `then`.
     Otherwise it reads the ranges in `otherwise`, and runs the transaction `instead`.
 
-    A request whose response is late is sent again, and the second request then fails on the changes of the first.
-    `proof` reveals this case. It is a key in `put` whose value no other transaction writes: if etcd has that value,
-    this transaction was committed.
+    If a response is late, the request is sent again. The second request then fails because of the changes that the
+    first has made, although the write succeeded. `proof` reveals this case. It is a key in `put` whose value no other
+    transaction writes: if etcd has that value, this transaction was committed.
 
     Keys in `leases` are deleted when their lease expires.
     """
@@ -95,9 +97,9 @@ class Transaction:
             return Result(int(response["header"]["revision"]), ranges)
         proof_items, *other_ranges = ranges
         for item in proof_items:
-            if item.value == self.put[self.proof]:
-                return Result(item.changed, [])
-        return Result(0, other_ranges)
+            if item.value == self.put[self.proof]:  # an earlier duplicate of this request was committed
+                return Result(committed_at=item.changed, ranges=[])
+        return Result(committed_at=0, ranges=other_ranges)
 
     def _put(self, key: str, value: bytes) -> Any:
         return {"key": encoded(key), "value": encoded(value), "lease": self.leases.get(key, 0)}
@@ -115,9 +117,11 @@ def ranges_in(response: Any) -> list[Sequence[Item]]:
 
 
 def _item_of(pair: Any) -> Item:
-    return Item(b64decode(pair["key"]).decode(), b64decode(pair.get("value", "")), int(pair["mod_revision"]))
+    key = b64decode(pair["key"]).decode()
+    value = b64decode(pair.get("value", ""))
+    return Item(key, value, changed=int(pair["mod_revision"]))
 
 
 def encoded(value: str | bytes) -> str:
-    """A key or value in a request."""
+    """A key or value in Base64, as requests need it."""
     return b64encode(value.encode() if isinstance(value, str) else value).decode()

@@ -49,7 +49,7 @@ class EtcdUrl:
 
     @classmethod
     def parse(cls, text: str) -> Self:
-        """Raises ValueError if the text is not such a URL. The error does not quote it, as it may have a password."""
+        """Raises ValueError if the text is not an etcd URL. The error omits the text, which may contain a password."""
         match = _URL.fullmatch(text)
         if not match:
             message = "not an etcd URL such as etcd://10.0.0.1:2379,10.0.0.2:2379/trunkline"
@@ -64,8 +64,8 @@ class EtcdUrl:
             prefix=prefix or DEFAULT_PREFIX,
         )
 
-    def log(self) -> EtcdLog:
-        """The write log at this URL."""
+    def write_log(self) -> EtcdLog:
+        """A client for the write log at this URL."""
         scheme = "https" if self.tls else "http"
         urls = [f"{scheme}://{host}" for host in self.hosts]
         client = EtcdClient(urls, self.user, os.environ.get(PASSWORD_VARIABLE, ""))
@@ -73,9 +73,10 @@ class EtcdUrl:
 
 
 def move_store(path: Path, url: EtcdUrl, *, dry_run: bool) -> Copy:
-    """Copies all documents from the store file of a stopped node into an empty etcd, where their revisions continue.
+    """Copies all documents from the store file of a stopped node into an empty etcd. Revision numbers continue from the
+    file's last revision.
 
-    Returns the documents. Raises Conflict if etcd already has some.
+    Returns the documents. Raises Conflict if etcd already has documents under the prefix.
     """
     return asyncio.run(_move(path, url, dry_run=dry_run))
 
@@ -83,27 +84,29 @@ def move_store(path: Path, url: EtcdUrl, *, dry_run: bool) -> Copy:
 async def _move(path: Path, url: EtcdUrl, *, dry_run: bool) -> Copy:
     is_restored = await asyncio.to_thread(is_backup, path)
     store = await asyncio.to_thread(SqliteStore.open, path, create=False, read_only=dry_run)
-    log = url.log()
+    etcd_log = url.write_log()
     try:
-        if revision := await log.revision():
+        if revision := await etcd_log.revision():
             remedy = "choose another prefix, or start the node with this --store and an empty state folder"
             raise Conflict(
-                f"{log.name} holds a configuration under {url.prefix} already, at revision {revision}: {remedy}"
+                f"{etcd_log.name} holds a configuration under {url.prefix} already, at revision {revision}: {remedy}"
             )
         if is_restored and not dry_run:
             await _skip_serials(store)
         copy = await copy_of(store)
         if not dry_run:
-            await log.begin_with(copy)
+            await etcd_log.begin_with(copy)
         return copy
     finally:
-        await log.close()
+        await etcd_log.close()
         await store.close()
 
 
 async def _skip_serials(store: SqliteStore) -> None:
-    """Raises the serials of all zones: other name servers may have the next serials, from writes after the backup."""
+    """Increases the serials of all zones, because secondaries may have seen higher serials from writes that were made
+    after the backup."""
     config = config_of(await store.read(Zone.kind, KeptSerial.kind, SerialSkip.kind))
     if config.documents:
-        edits = [edit_of(config.serial_skip.raised())]
+        larger_skip = config.serial_skip.raised()
+        edits = [edit_of(larger_skip)]
         await store.write(edits, by=SYSTEM_USER, why="restored from a backup", at=time.time())

@@ -18,7 +18,7 @@ PART_BYTES = 1_000_000
 """The maximum size of a value. etcd accepts requests of up to 1.5 MB."""
 
 PARTS_MARKER = b"#"
-"""The first byte of a value that is stored in parts; their id and number follow."""
+"""The first byte of a reference to a value that is stored in parts. JSON with the id and count of the parts follows."""
 
 READ_BACK_TIMEOUT = 2.0
 """Seconds to find out whether a transaction was committed, after its request failed."""
@@ -31,15 +31,16 @@ class EtcdValues:
         self._etcd = etcd
         self._prefix = prefix
         self.has_failed_commit = False
-        """Set when a transaction is not acknowledged. The caller resets it when etcd takes writes again."""
+        """Set when etcd does not acknowledge a transaction. `EtcdLog.refusal` resets it when etcd takes writes
+        again."""
 
     def key(self, name: str) -> str:
         """The key with its prefix."""
         return f"{self._prefix}/{name}"
 
     def range(self, first: str, end: str = "", limit: int = 0) -> Range:
-        """The keys between two names. The names from `x/` to `x0` are all that begin with `x/`, because "0" follows "/"
-        in ASCII."""
+        """The keys from the name `first` up to but not including `end`. For example, the range from `writes/` to
+        `writes0` has all names that begin with `writes/`, because "0" follows "/" in ASCII."""
         return Range(self.key(first), self.key(end) if end else "", limit)
 
     async def get(self, name: str) -> Item:
@@ -51,8 +52,8 @@ class EtcdValues:
         await self._etcd.delete(self.range(name))
 
     async def commit(self, transaction: Transaction) -> Result:
-        """Sends a transaction. If etcd does not acknowledge it, this reads back whether it was committed. Raises
-        Unreachable if that fails too."""
+        """Sends a transaction. If etcd does not acknowledge it, this reads keys to find out whether it was committed.
+        Raises Unreachable if etcd refused the transaction, or if the outcome cannot be found out."""
         try:
             return await self._etcd.transact(transaction)
         except Unreachable as failure:
@@ -61,24 +62,25 @@ class EtcdValues:
                 async with asyncio.timeout(READ_BACK_TIMEOUT):
                     committed_at = await self._read_back(transaction)
                 if committed_at is not None:
-                    return Result(committed_at, [])
+                    return Result(committed_at, ranges=[])
             raise failure
 
     async def _read_back(self, transaction: Transaction) -> int | None:
         """Finds out what became of a transaction without a response. Returns the etcd revision of its commit, 0 if
         another writer was faster, or None if etcd refused the transaction.
 
-        A member may still hold the request. So this first rewrites a key that the transaction expects to be unchanged:
-        if the transaction is not committed by then, it never will be.
+        The request may still be waiting at a member, and be committed later. To rule that out, this first rewrites a
+        key that the transaction expects to be unchanged: if the transaction is not committed by then, it never will be.
         """
         is_overtaken = False
-        for key, expected in transaction.unchanged.items():
-            present = await self._etcd.get(key)
-            if present.changed != expected:
+        for key, expected_revision in transaction.unchanged.items():
+            item = await self._etcd.get(key)
+            if item.changed != expected_revision:
                 is_overtaken = True
-            elif expected:
+            elif expected_revision:  # 0 means that the key does not exist
+                rewrite = Transaction(unchanged={key: expected_revision}, put={key: item.value}, proof=key)
                 with suppress(Unreachable):  # etcd may have no space
-                    await self._etcd.transact(Transaction({key: expected}, {key: present.value}, key))
+                    await self._etcd.transact(rewrite)
         proof = await self._etcd.get(transaction.proof)
         if proof.value == transaction.put[transaction.proof]:
             return proof.changed
@@ -92,7 +94,8 @@ class EtcdValues:
         return PARTS_MARKER + encoded_json(await self.put_parts(value))
 
     async def whole(self, stored: bytes) -> bytes:
-        """The whole value, from the bytes that the method `stored` returned for it."""
+        """The original value for bytes that the method `stored` returned. If they refer to parts, the parts are
+        read."""
         if stored.startswith(PARTS_MARKER):
             return await self.parts(**json.loads(stored.removeprefix(PARTS_MARKER)))
         return stored
@@ -131,7 +134,7 @@ def write_key(revision: Revision) -> str:
 
 
 def id_of_parts(stored: bytes) -> str:
-    """The id of the parts of a stored value; empty if it has none."""
+    """The id of the parts that a stored value refers to; empty if the value is not stored in parts."""
     if not stored.startswith(PARTS_MARKER):
         return ""
     return str(json.loads(stored.removeprefix(PARTS_MARKER))["id"])

@@ -24,40 +24,41 @@ from trunkline.store.text_diff import diff_of
 from trunkline.store.text_parts import LARGE_TEXT_LENGTH
 
 MAX_PROMOTIONS = 100
-"""Promotions in one response."""
+"""The most promotions in one response."""
 
 MAX_WRITES = 100
-"""Writes in one response."""
+"""The most writes in one response."""
 
 MAX_RESPONSE_BYTES = 2_000_000
-"""The size of the documents in one response with writes."""
+"""The maximum total size of the documents in one response with writes."""
 
 DIFF_COST_BYTES = 200_000
-"""Bytes that each diff adds to the size of a response, besides its length, because computing its digest takes time."""
+"""Each diff counts as this many bytes plus its length towards MAX_RESPONSE_BYTES. A diff is short, but computing the
+digest of its whole object takes time."""
 
 MAX_CHANGES = 2000
-"""Changes in one response with earlier writes."""
+"""The most changed objects in one response of `earlier_writes`."""
 
 MAX_KEYS = 2000
-"""Idempotency keys in one response with documents or writes."""
+"""The most idempotency keys in one response with documents or writes."""
 
 MAX_IDLE_KEYS = 20
-"""Idempotency keys in one response without writes."""
+"""The most idempotency keys in one response without writes."""
 
 
 async def copy_of(store: Store) -> Copy:
     """All current documents and the last write."""
     contents = await store.read()
-    last = await store.history(limit=1, before=contents.revision + 1)
-    keys = await store.newest_used_keys(MAX_KEYS) if isinstance(store, SqliteStore | ReplicatedStore) else ()
-    return Copy(contents, last[0] if last else None, keys)
+    last_writes = await store.history(limit=1, before=contents.revision + 1)
+    used_keys = await store.newest_used_keys(MAX_KEYS) if isinstance(store, SqliteStore | ReplicatedStore) else ()
+    return Copy(contents, last_writes[0] if last_writes else None, used_keys)
 
 
 async def used_tokens(store: Store, after: Revision, writes: Sequence[SentWrite]) -> tuple[UsedToken, ...]:
     """The idempotency keys for a replica that gets the `writes` after the revision `after`.
 
-    The keys of `after` itself are included: writes without effect may have added some since the replica got that
-    revision.
+    The keys of revision `after` itself are included. A write that changes nothing uses a key but creates no revision,
+    so that revision may have gained keys since the replica got it.
     """
     if not isinstance(store, SqliteStore | ReplicatedStore):
         return ()
@@ -67,7 +68,8 @@ async def used_tokens(store: Store, after: Revision, writes: Sequence[SentWrite]
 
 
 async def is_known(store: Store, revision: Revision, digest: str) -> bool:
-    """Whether the history still contains a write. Raises Conflict if it has a different write of that revision."""
+    """Whether the history still contains the write with this revision and digest. Raises Conflict if the store has a
+    different write of that revision, or has not reached the revision."""
     newest = await store.revision()
     if revision > newest:
         raise older_source(newest, revision)
@@ -76,7 +78,9 @@ async def is_known(store: Store, revision: Revision, digest: str) -> bool:
     writes = await store.history(limit=1, before=revision + 1)
     if not writes or writes[0].revision != revision:
         return False
-    if await off_loop(partial(digest_of, writes[0]), work_for(writes[0].changes)) != digest:
+    stored_write = writes[0]
+    stored_digest = await off_loop(partial(digest_of, stored_write), work_for(stored_write.changes))
+    if stored_digest != digest:
         raise Conflict(Reason("source_has_others", revision=revision))
     return True
 
@@ -84,11 +88,13 @@ async def is_known(store: Store, revision: Revision, digest: str) -> bool:
 async def earlier_writes(store: Store, before: Revision, *, diffs: bool = False) -> tuple[SentWrite, ...]:
     """The last writes before a revision, newest first. They stay within MAX_WRITES, MAX_CHANGES and MAX_RESPONSE_BYTES,
     except that the first write is returned whatever its size."""
+    # The summaries have only one change each. They are cheap to read, and tell how many whole writes fit.
     summaries = await store.history(limit=MAX_WRITES, before=before, changes=1)
     change_counts = (len(write.changes) + write.left_out for write in summaries)
+    write_count = _count_within(change_counts, MAX_CHANGES)
     writes: list[SentWrite] = []
     size = 0
-    for write in await store.history(limit=_count_within(change_counts, MAX_CHANGES), before=before):
+    for write in await store.history(limit=write_count, before=before):
         sent = await _with_diffs(write) if diffs else write
         size += _size_of(sent)
         if writes and size > MAX_RESPONSE_BYTES:
@@ -98,7 +104,7 @@ async def earlier_writes(store: Store, before: Revision, *, diffs: bool = False)
 
 
 def _count_within(sizes: Iterable[int], limit: int) -> int:
-    """How many sizes, from the first on, add up to at most `limit`. The result is at least 1."""
+    """How many of the first `sizes` fit into `limit` together. The result is at least 1, even if none fits."""
     count = 0
     total = 0
     for size in sizes:
@@ -124,7 +130,7 @@ def older_source(source_revision: Revision, replica_revision: Revision) -> Confl
 
 async def next_writes(store: Store, after: Revision, *, diffs: bool = False) -> tuple[SentWrite, ...]:
     """The writes after a revision. They stay within MAX_WRITES and MAX_RESPONSE_BYTES, except that the first write is
-    returned whatever its size. Small responses let a replica with a slow connection keep what it has transferred."""
+    returned whatever its size. Responses are small, so that a replica loses little if its slow connection breaks."""
     count = min(await store.revision() - after, MAX_WRITES)
     watch = store.watch(after)
     writes: list[SentWrite] = []
@@ -146,7 +152,7 @@ async def _with_diffs(write: Write) -> SentWrite:
 
 
 def _without_large_before(change: StoredChange) -> StoredChange:
-    """The change without the former version of a large object, which a replica has itself."""
+    """Leaves out the former version of a large object, because the replica has that version itself."""
     is_large = diff_of(change) is not None or _text_length(change.before) >= LARGE_TEXT_LENGTH
     return replace(change, before={}) if is_large else change
 
@@ -169,8 +175,8 @@ def _text_length(body: Body | None) -> int:
 async def apply_request_diffs(node: Node, sent: DiffRequest) -> WriteRequest:
     """The request of a replica, with whole objects in place of its diffs.
 
-    If a diff does not fit, raises Conflict if another write has changed one of the objects, and otherwise DiffMismatch:
-    the replica then has to send whole objects.
+    If a diff does not fit the stored text, this raises one of two errors: Conflict if another write has changed one of
+    the objects, and otherwise DiffMismatch, after which the replica sends whole objects.
     """
     store = node.store
     if not isinstance(store, ReplicatedStore):
@@ -183,8 +189,9 @@ async def apply_request_diffs(node: Node, sent: DiffRequest) -> WriteRequest:
         is_repeated = key is not None and await store.written_with(key) is not None
         if not is_repeated:
             for edit in sent.edits_with_diffs:
-                expectation = Edit(edit.kind, edit.key, None, edit.expected)
-                require_document_revision(expectation, node.config.revisions.get((edit.kind, edit.key), 0))
+                expectation = Edit(edit.kind, edit.key, body=None, expected=edit.expected)
+                stored_revision = node.config.revisions.get((edit.kind, edit.key), 0)
+                require_document_revision(expectation, stored_revision)
         raise
 
 
@@ -195,7 +202,7 @@ async def write_for_other(node: Node, request: WriteRequest) -> Revision:
         recheck = partial(check_again, node, request.edits) if request.rechecked else None
         if recheck and not (request.token and await node.store.written_with(request.token)):
             newest = await node.store.revision()
-            if newest != expected:  # checking a large zone may take long
+            if newest != expected:  # otherwise the sender's check still holds; checking a large zone may take long
                 expected = await recheck(newest)
         revision = await node.store.write(
             request.edits,

@@ -40,13 +40,15 @@ class LocalCopy:
         self.disk_failure: Reason | None = None
         """Why some writes are only in memory."""
         self.lacks_history = asyncio.Event()
-        """Set at a start and after all documents were replaced, until the history is complete."""
+        """Set while the source may have older writes than the local history: after a start, and after all documents
+        were replaced. It is cleared when the history is complete."""
         self._progress = Notifier()
         self._copying = asyncio.Lock()
         self._unsaved: deque[tuple[KnownWrites, Sequence[UsedToken]]] = deque()
         """The writes that were copied while the disk is full, with their idempotency keys. The node uses them from
         memory. Otherwise it would keep answering with servers that operators have removed meanwhile."""
         self._last_keys: Sequence[UsedToken] = ()
+        """The idempotency keys of the last batch. An idle source sends the same keys again and again."""
 
     @property
     def is_closed(self) -> bool:
@@ -58,7 +60,8 @@ class LocalCopy:
         self._progress.close()
 
     async def read_position(self) -> None:
-        """Reads `revision` and `digest` from the local store, in which this node may have made writes itself."""
+        """Reads `revision` and `digest` from the local store. They may be outdated, because this node writes to that
+        store directly while it is the primary."""
         if not self._unsaved:
             for newest in await self._local.history(limit=1):
                 self._advance_to(newest.revision, digest_of(newest))
@@ -77,10 +80,10 @@ class LocalCopy:
         of this node."""
         newest = await source.revision()
         while self.revision < newest:
-            before = self.revision
+            former_revision = self.revision
             await self.copy_next(source)
-            if self.revision <= before:
-                raise Conflict(Reason("source_lacks_writes", revision=before))
+            if self.revision <= former_revision:
+                raise Conflict(Reason("source_lacks_writes", revision=former_revision))
 
     async def copy_next(self, source: Source) -> None:
         """Copies the next writes; waits for some time if there are none yet."""
@@ -93,7 +96,7 @@ class LocalCopy:
             await self._add_batch(source, after, await source.whole_writes(after, self.digest))
 
     async def _add_batch(self, source: Source, after: Revision, batch: Writes) -> None:
-        """Adds the writes that the source has sent as the next writes after a revision."""
+        """Adds a batch of writes. `after` is the revision that the copy had when the batch was requested."""
         if batch.forgotten:
             await self._copy_all(source, after)
         pending_keys = deque(sorted(batch.tokens, key=lambda used: used.revision))
@@ -109,19 +112,20 @@ class LocalCopy:
     async def _copy_all(self, source: Source, after: Revision) -> None:
         """Copies all documents, because the source no longer has the writes after a revision."""
         copy = await source.copy()
-        if copy.last is None or copy.last.revision <= after:  # the same writes would be missing again
+        if copy.last is None or copy.last.revision <= after:  # this copy is no newer than ours, so it would not help
             raise Conflict(Reason("source_lacks_writes", revision=after))
         log.info(f"{source.name} has no history back to revision {after}: copying the whole configuration")
         await self.replace(copy)
 
     async def add(self, sent: SentWrite, used_keys: Sequence[UsedToken] = ()) -> None:
-        """Adds a write unless the copy has it already, with the idempotency keys that were used until then. Raises
-        DiffMismatch."""
+        """Adds a write, unless the copy has it already. `used_keys` are the idempotency keys that were used up to this
+        write. Raises DiffMismatch."""
         async with self._copying:
             if sent.revision <= self.revision:
                 return
             if isinstance(sent, DiffWrite):
-                write = await asyncio.to_thread(applied, sent, await self._texts(diffed_keys(sent.changes)))
+                texts_before = await self._texts(diffed_keys(sent.changes))
+                write = await asyncio.to_thread(applied, sent, texts_before)
                 digest = sent.digest
             else:
                 write = await off_loop(partial(_with_texts, sent), work_for(sent.changes))
@@ -132,7 +136,7 @@ class LocalCopy:
                 await self._save()
             except StoreNotWritable as failure:
                 self.disk_failure = Reason(OWN_DISK, error=reason_of(failure))
-                self._local.show(unsaved)
+                self._local.show(unsaved)  # the node uses the write although it is not on disk
             except BaseException:
                 self._unsaved.pop()
                 raise
@@ -179,20 +183,20 @@ class LocalCopy:
             await self._prepend_writes(source, diffs=False)
 
     async def _prepend_writes(self, source: Source, *, diffs: bool) -> None:
-        first = await self._local.first_revision()
-        earlier = await source.earlier_writes(first, diffs=diffs)
-        if not earlier or earlier[0].revision != first - 1:
+        first_revision = await self._local.first_revision()
+        earlier_writes = await source.earlier_writes(first_revision, diffs=diffs)
+        if not earlier_writes or earlier_writes[0].revision != first_revision - 1:
             self.lacks_history.clear()
             return
-        whole_writes = [write for write in earlier if isinstance(write, Write)]
-        if len(whole_writes) == len(earlier):
+        whole_writes = [write for write in earlier_writes if isinstance(write, Write)]
+        if len(whole_writes) == len(earlier_writes):
             await self._local.prepend_history(whole_writes)
             return
-        # Each diff is undone on the texts after its write. Only one write at a time is in memory with whole objects.
-        contents = await self._local.read_at(first - 1)
+        # Go back in time write by write, undoing each diff, so that only one write with whole objects is in memory.
+        contents = await self._local.read_at(first_revision - 1)
         texts = {(document.kind, document.key): encode(document.body) for document in contents.documents}
-        del contents
-        for sent in earlier:
+        del contents  # frees its memory
+        for sent in earlier_writes:
             write = await asyncio.to_thread(reconstructed, sent, texts) if isinstance(sent, DiffWrite) else sent
             await self._local.prepend_history([write])
             for change in write.changes:
@@ -206,7 +210,7 @@ class LocalCopy:
 
 
 def _with_texts(write: Write) -> Write:
-    """The write with its new documents as JSON texts, which both the store and the digest need."""
+    """Encodes the new documents of a write as JSON texts once, because both the store and the digest need the texts."""
     changes = []
     for change in write.changes:
         after = None if change.after is None else JsonObject(encode(change.after))

@@ -26,17 +26,18 @@ SILENT_AFTER = 15.0
 """Seconds without a message after which a node counts as unreachable."""
 
 PAUSED_AFTER = 5.0
-"""A gap of this many seconds between checks of the other nodes means that this process was paused, and received
-nothing."""
+"""If this many seconds pass between two checks of the other nodes, this process must have been paused. It could receive
+no messages in that time."""
 
 POLL_INTERVAL = 0.05
 """Seconds between checks whether all nodes answer from a revision."""
 
 MAX_FETCH_INTERVAL = 5.0
-"""Seconds within which a running node fetches reports again; see LONG_POLL_SECONDS in `remote_node.py`."""
+"""The longest time in seconds between two requests for reports by a running node; see LONG_POLL_SECONDS in
+`remote_node.py`."""
 
 MAX_CLOCK_DIFFERENCE = 10.0
-"""Seconds by which clocks may differ. Messages may be delayed for some seconds too."""
+"""Seconds by which the clocks of two nodes may differ. This allows for messages that are delayed by some seconds."""
 
 
 class Members:
@@ -49,7 +50,7 @@ class Members:
         self.primary = ""
         """The name of the node that was promoted last; empty before the first promotion."""
         self.listeners: list[Callable[[], None]] = []
-        """Called after each status message."""
+        """Functions that are called after each status message from another node."""
         self.processes = RunningProcesses()
         self.schemas = NodeSchemas(node)
 
@@ -60,7 +61,7 @@ class Members:
         self.checked = 0
         self.table_checked = 0.0
         self.failure = ""
-        """Why `checked` is not the newest revision."""
+        """Why this node failed the check of its own answers during a rollout; empty if it did not fail."""
         self.notified: dict[str, float] = {}
         self._answers_digest = AnswersDigest()
         self._digest = ""
@@ -77,31 +78,34 @@ class Members:
         self._clock_offsets: dict[str, float] = {}
         """Seconds by which the clock of each node is ahead of the clock of this node."""
         self._ignores_raised_serials: dict[str, bool] = {}
-        """Whether each node ignores raised serials. Only a node's own messages count, because an old node relays a
-        status without the newer fields."""
+        """Whether each node runs a release that ignores raised SOA serials. This is taken only from a node's own
+        messages, because an old node drops the newer fields of a status that it relays."""
         self._queues: dict[str, ReportQueue] = {}
         self._primaries = RunningProcesses()
-        """The nodes that claim to be the primary. They are noted like processes that all have the same name."""
+        """The nodes that claim to be the primary. RunningProcesses finds processes that overlap under one name; here
+        the name is the role `primary`, and the "processes" are the names of nodes."""
         self._started = time.monotonic()
         self._last_check = self._started
         self._listening_since = self._started
+        """When this process started, or last resumed after a pause."""
 
     def note(self, sender: Member, others: Iterable[Member] = ()) -> None:
-        """Stores the status of the sender, and each status that it relays if that is newer than the known status."""
-        # Raised serials and `asks_to_take_over` came with the same release.
+        """Stores the status of the sender. `others` are statuses that the sender relays; each is stored unless a newer
+        status of its node is known."""
+        # The release that added raised serials also added `asks_to_take_over`, so that field tells the releases apart.
         self._ignores_raised_serials[sender.name] = not sender.asks_to_take_over
-        for member, contact in self.note_running(sender, others):
-            is_newer = contact >= self._last_contact.get(member.name, contact)
+        for member, contact_time in self.note_running(sender, others):
+            is_newer = contact_time >= self._last_contact.get(member.name, contact_time)
             if is_newer and member.name != self.node.place:
                 self._statuses[member.name] = member
-                self._last_contact[member.name] = contact
+                self._last_contact[member.name] = contact_time
                 self.schemas.note(member, sender)
         for listener in self.listeners:
             listener()
 
     def note_running(self, sender: Member, others: Iterable[Member] = ()) -> Sequence[tuple[Member, float]]:
-        """Notes which processes run, and which nodes are the primary. Returns the nodes that have sent their status,
-        each with the monotonic time at which it did.
+        """Notes which processes run, and which nodes act as the primary. Returns each status in the message, with the
+        monotonic time at which its node sent it.
 
         All times in the message are from the sender's clock, so only their differences are used.
         """
@@ -112,9 +116,10 @@ class Members:
         contacts = []
         for member in (sender, *others):
             if member.heard is not None:
-                contact = now - max(sent_at - member.heard, 0.0)
-                self.processes.note(member.name, member.process, contact)
-                contacts.append((member, contact))
+                age = max(sent_at - member.heard, 0.0)
+                contact_time = now - age
+                self.processes.note(member.name, member.process, contact_time)
+                contacts.append((member, contact_time))
         if sender.role is NodeRole.PRIMARY:
             self._primaries.note(sender.role, sender.name, now)
         return contacts
@@ -177,15 +182,17 @@ class Members:
         return RolloutState.WAITING, str(staged.reason)
 
     def _current_status(self, name: str) -> Member:
-        """The last status of another node, with `heard`, `reachable` and `role` as they are now. A node without a
-        status counts as reachable shortly after this node's start."""
+        """The last status of another node, with `heard`, `reachable` and `role` as they are now. A node that has sent
+        no status yet counts as reachable for the first SILENT_AFTER seconds after this node's start."""
         now = time.monotonic()
-        contact = self._last_contact.get(name)
-        if contact is None:
+        contact_time = self._last_contact.get(name)
+        if contact_time is None:
             is_reachable = now - self._started < SILENT_AFTER
-            status = Member(name, NodeRole.REPLICA, "", revision=0, published=0, heard=None, reachable=is_reachable)
+            status = Member(
+                name, NodeRole.REPLICA, version="", revision=0, published=0, heard=None, reachable=is_reachable
+            )
         else:
-            silence = now - contact
+            silence = now - contact_time
             status = replace(self._statuses[name], heard=time.time() - silence, reachable=silence < SILENT_AFTER)
         return replace(status, role=self._role_of(status))
 
@@ -201,23 +208,24 @@ class Members:
     def urls(self) -> Mapping[str, str]:
         """The URLs of the other nodes, by name. A backup lacks the nodes that joined after it was made, so the URLs in
         recent status messages count too."""
-        recent = time.monotonic() - SILENT_AFTER
-        reported = {name: status.url for name, status in self._statuses.items() if self._last_contact[name] > recent}
-        listed = {name: entry.url for name, entry in self.node.config.nodes.items() if entry.url}
-        return {name: url for name, url in (reported | listed).items() if url and name != self.node.place}
+        cutoff = time.monotonic() - SILENT_AFTER
+        urls = {name: status.url for name, status in self._statuses.items() if self._last_contact[name] > cutoff}
+        urls |= {name: entry.url for name, entry in self.node.config.nodes.items() if entry.url}
+        return {name: url for name, url in urls.items() if url and name != self.node.place}
 
     # Problems of the cluster
 
     def names_used_twice(self) -> tuple[str, ...]:
-        """The names of nodes that run twice, as far as this node gets their messages."""
+        """The names that two running nodes share. Only nodes whose messages reach this node are noticed."""
         now = time.monotonic()
         self.processes.note(self.node.place, self.process, now)
         return self.processes.used_twice(now)
 
     def primaries(self) -> tuple[str, ...]:
-        """The nodes that act as the primary at the same time, as far as this node gets their messages.
+        """The nodes that act as the primary at the same time. Only nodes whose messages reach this node are noticed.
 
-        The result is empty if there is only one primary, and after a promotion, which names the primary for all nodes.
+        The result is empty if there is only one primary. It is also empty once there has been a promotion, because the
+        promotion tells all nodes which one is the primary.
         """
         return () if self.primary else self._primaries.concurrent(NodeRole.PRIMARY, time.monotonic())
 
@@ -267,23 +275,25 @@ class Members:
         return True
 
     def _is_held(self, revision: int, lagging: Iterable[Member]) -> bool:
-        """Whether the rollout is held at a lagging node. This is only known if this node has the revision itself."""
+        """Whether the rollout is held at a lagging node. False if this node has not got the revision and cannot
+        tell."""
         if self.node.config.revision < revision or self.node.staged.is_urgent(revision):
             return False
         return any(member.rollout is RolloutState.HELD and member.revision >= revision for member in lagging)
 
     async def update_digest(self) -> None:
-        """Updates the digest of this node's answers. It is empty while the answers must differ between nodes."""
+        """Updates the digest of this node's answers. The digest is empty while this node is expected to answer
+        differently from the others: during a rollout, and while it has changes that are not written yet."""
         snapshot = self.node.publisher.compiled.snapshot
         digest = await asyncio.to_thread(self._answers_digest.of, snapshot)
-        must_differ = self.node.documents.has_unwritten_changes or self.node.staged.reason
-        self._digest = "" if must_differ else digest
+        is_expected_to_differ = self.node.documents.has_unwritten_changes or self.node.staged.reason
+        self._digest = "" if is_expected_to_differ else digest
         if snapshot is not self._digested_snapshot:
             self.node.send_status()  # the status that was sent when the answers changed had no digest yet
         self._digested_snapshot = snapshot
 
     def note_sent(self, revision: int) -> None:
-        """Notes that another node has received this node's status with that revision."""
+        """Notes that another node has received a status which says that this node has `revision`."""
         self._sent_revision = max(self._sent_revision, revision)
         self._status_sent.notify()
 
@@ -314,7 +324,8 @@ class Members:
     # Reports
 
     def queue_for(self, name: str) -> ReportQueue:
-        """The queue of reports that a node fetches continuously. It has the reports of all other locations."""
+        """The queue from which the node `name` fetches reports. It has the reports of all locations except that node's.
+        Each call counts as a sign that the node runs."""
         self._last_fetch[name] = time.monotonic()
         if name not in self._queues:
             queue = ReportQueue(excluded=(name,))
@@ -334,28 +345,31 @@ class Members:
         return max(self._last_fetch.get(name, 0.0), self._last_contact.get(name, 0.0))
 
     def has_stopped_fetching(self, name: str) -> bool:
-        """Whether a node that fetched reports a moment ago has stopped. No node fetches from a replica."""
+        """Whether a node that fetched reports a moment ago has stopped doing so. Always False on a replica, because no
+        node fetches from a replica."""
         pause = time.monotonic() - self._last_fetch.get(name, 0.0)
         return self.role is not NodeRole.REPLICA and MAX_FETCH_INTERVAL < pause < SILENT_AFTER
 
     def silent_since(self, at: float) -> frozenset[str]:
-        """The nodes that have been unreachable since a time, in seconds since the epoch."""
+        """The names of the nodes that were unreachable at the time `at`, and still are. `at` is seconds since the
+        epoch."""
         self._note_pause()
         now = time.monotonic()
         age = max(time.time() - at, 0.0)
-        silent = set()
+        silent_names = set()
         for name in self.node.config.nodes:
             silence = now - max(self._last_contact.get(name, 0.0), self._listening_since)
             if silence >= SILENT_AFTER + age:
-                silent.add(name)
-        return frozenset(silent)
+                silent_names.add(name)
+        return frozenset(silent_names)
 
     def silent_before(self, revision: int) -> frozenset[str]:
-        """The nodes that are unreachable now, and sent their last status before they had a revision. A primary has
-        every revision, because it writes them."""
-        statuses = [self._statuses[name] for name in self.silent_since(time.time()) if name in self._statuses]
-        behind = [status for status in statuses if status.revision < revision]
-        return frozenset(status.name for status in behind if self._role_of(status) is not NodeRole.PRIMARY)
+        """The names of the nodes that are unreachable now, and did not have `revision` when they last sent their
+        status. The primary is never included, because it writes every revision."""
+        silent_names = self.silent_since(time.time())
+        statuses = [self._statuses[name] for name in silent_names if name in self._statuses]
+        outdated_statuses = [status for status in statuses if status.revision < revision]
+        return frozenset(status.name for status in outdated_statuses if self._role_of(status) is not NodeRole.PRIMARY)
 
     def _note_pause(self) -> None:
         """Notices that this process was paused. Right after a pause, no node counts as silent."""

@@ -28,9 +28,9 @@ async def join(members: Members, entries: Iterable[ClusterNode]) -> None:
     """Adds or updates nodes in the shared documents, so that their health reports count."""
     node = members.node
     async with node.writing:
-        changed = [entry for entry in entries if node.config.nodes.get(entry.name) != entry]
-        announcements = [members.schemas.announcement(entry.name) for entry in changed]
-        edits = [edit_of(document) for document in (*changed, *announcements) if document]
+        changed_entries = [entry for entry in entries if node.config.nodes.get(entry.name) != entry]
+        announcements = [members.schemas.announcement(entry.name) for entry in changed_entries]
+        edits = [edit_of(document) for document in (*changed_entries, *announcements) if document]
         if edits:
             await node.write(edits, "a node joined", node.place)
 
@@ -38,25 +38,25 @@ async def join(members: Members, entries: Iterable[ClusterNode]) -> None:
 async def join_with_replica(members: Members, replica: Member) -> None:
     """Adds this node and one of its replicas to the documents, unless they are listed already.
 
-    Of two replicas with the same name, only the one that started last updates the URL. Otherwise each of their messages
-    would be a write.
+    If two replicas have the same name, only the one that started last updates the URL. Otherwise they would overwrite
+    each other's URL with every status message.
     """
     node = members.node
-    listed = node.config.nodes
+    listed_nodes = node.config.nodes
     members.schemas.note(replica, sender=replica)
     members.processes.note(replica.name, replica.process, time.monotonic())
     urls = {node.place: members.url}
-    if replica.name not in listed or members.processes.is_newest(replica.name, replica.process):
+    if replica.name not in listed_nodes or members.processes.is_newest(replica.name, replica.process):
         urls[replica.name] = replica.url
     entries = []
     for name, url in urls.items():
-        joined = listed[name].joined if name in listed else time.time()
+        joined = listed_nodes[name].joined if name in listed_nodes else time.time()
         entries.append(ClusterNode(name=name, url=url, joined=joined))
     await join(members, entries)
 
 
 async def announce_schema(members: Members) -> None:
-    """Stores the schema of this node, if an earlier release has stored a different schema or none."""
+    """Stores the schema of this node, unless the stored schema is the same. They differ after an upgrade."""
     node = members.node
     if node.place not in node.config.nodes:
         return
@@ -78,18 +78,18 @@ async def withdraw_schemas(members: Members) -> None:
 
 
 async def remove(members: Members, name: str, principal: Principal) -> Revision:
-    """Removes a node that has stopped, so that no node waits for its location; returns the revision.
+    """Removes a node that has stopped, so that the other nodes no longer wait for its reports. Returns the revision.
 
-    The token in its state folder is revoked. Raises Conflict if the node runs, because it would add itself again.
+    The removed node's own token is revoked. Raises Conflict if the node still runs, because it would add itself again.
     """
     node = members.node
     if name not in node.config.nodes:
         raise NotFound(f"there is no node {name}: `trunkline show nodes` lists them")
     await _wait_until_stopped(members, name)
 
-    def derive(present: Config) -> Draft:
+    def derive(config: Config) -> Draft:
         keys = [(ClusterNode.kind, name), (NodeSchema.kind, name), (Token.kind, local_name(name))]
-        return Draft(deleted=[key for key in keys if key in present.documents])
+        return Draft(deleted=[key for key in keys if key in config.documents])
 
     result = await submit(node, Change(derive, reason="the node is gone", revision_only=True), principal)
     members.forget(name)
@@ -97,15 +97,15 @@ async def remove(members: Members, name: str, principal: Principal) -> Revision:
 
 
 async def _wait_until_stopped(members: Members, name: str) -> None:
-    """Returns at once if nothing listens at the node's URL, and otherwise when the node has been silent for long
-    enough. Raises Conflict if the node sends a message meanwhile."""
-    began = time.monotonic()
+    """Waits until a node is known to have stopped: nothing listens at its URL, it has stopped fetching reports, or it
+    counts as unreachable. Raises Conflict if the node sends a message meanwhile."""
+    wait_started = time.monotonic()
     own_name = members.node.place
-    listed = members.node.config.nodes
-    own_url = listed[own_name].url if own_name in listed else members.url
-    url = listed[name].url
+    listed_nodes = members.node.config.nodes
+    own_url = listed_nodes[own_name].url if own_name in listed_nodes else members.url
+    url = listed_nodes[name].url
     while any(member.reachable for member in members.present() if member.name == name):
-        if name == own_name or members.last_message(name) > began:
+        if name == own_name or members.last_message(name) > wait_started:
             raise Conflict(f"the node {name} still runs, and would join again: stop it first, then remove it")
         if can_connect(own_url, url) and await refuses_connections(url):
             return

@@ -39,7 +39,8 @@ POLL_INTERVAL = 1.0
 
 
 class Mesh:
-    """Runs one exchange with each other node. `url` is the URL of this node, `secret` the token for all their APIs."""
+    """Runs one exchange with each other node. `url` is the URL of this node, and `secret` is the token that the APIs of
+    all nodes accept."""
 
     def __init__(self, node: Node, members: Members, url: str, secret: str) -> None:
         self._node = node
@@ -59,8 +60,8 @@ class Mesh:
             group.create_task(Exchanges(self._node, self._members, self._url, connect).run())
 
     async def _allow_diffs(self) -> None:
-        """Lets the source write diffs while all nodes can read them. This repeats, because the store gets a new source
-        each time it is opened."""
+        """Tells the source how to find out whether all nodes can read diffs. This is repeated, because the store gets a
+        new source each time it is opened."""
         while True:
             if source := _etcd_of(self._node):
                 source.do_all_read_diffs = partial(self._members.schemas.all_support, DIFFS)
@@ -71,8 +72,8 @@ class Mesh:
         is_registered = False
         while True:
             entry = self._node.config.nodes.get(self._node.place)
-            is_replaced = is_registered and entry is not None and entry.url != self._url
-            if entry and is_replaced and await self._has_namesake(entry.url):
+            is_url_overwritten = is_registered and entry is not None and entry.url != self._url
+            if entry and is_url_overwritten and await self._has_namesake(entry.url):
                 # If this node wrote its URL again, the two nodes would replace each other's URL forever.
                 self._node.problems.report(NAME_TAKEN, Reason(NAME_TAKEN, name=entry.name, url=entry.url))
             elif self._node.config.revision:
@@ -90,8 +91,8 @@ class Mesh:
             await join(self._members, [ClusterNode(name=self._node.place, url=self._url, joined=joined)])
 
     async def _has_namesake(self, url: str) -> bool:
-        """Whether the node at a URL has the name of this node. Also True if that node may be running, but cannot be
-        queried."""
+        """Whether the node at a URL has the same name as this node. If that node may be running but cannot be queried,
+        the answer is True too."""
         if not can_connect(self._url, url):
             return True
         try:
@@ -113,9 +114,9 @@ def _connect(secret: str, url: str) -> RemoteNode:
 
 
 async def make_offered_writes(node: Node) -> None:
-    """Makes the writes that nodes far from etcd offer, until cancelled. A write that fails is left to its node.
+    """Makes the writes that nodes far from etcd offer, until cancelled. If a write fails, its own node retries it.
 
-    Offered writes do not wait for `node.writing`, because this node's own writes would always be faster.
+    Offered writes do not wait for the lock `node.writing`, because this node's own writes would always get it first.
     """
     while True:
         source = _etcd_of(node)
@@ -126,16 +127,16 @@ async def make_offered_writes(node: Node) -> None:
         await asyncio.sleep(POLL_INTERVAL)
 
 
-async def _make_offered_write(node: Node, offered: WriteRequest) -> None:
-    recheck = partial(check_again, node, offered.edits) if offered.rechecked else None
+async def _make_offered_write(node: Node, request: WriteRequest) -> None:
+    recheck = partial(check_again, node, request.edits) if request.rechecked else None
     with suppress(TrunklineError):
         await node.store.write(
-            offered.edits,
-            by=offered.by,
-            why=offered.why,
-            at=offered.at,
-            expected=offered.expected,
-            idempotency_key=offered.token,
+            request.edits,
+            by=request.by,
+            why=request.why,
+            at=request.at,
+            expected=request.expected,
+            idempotency_key=request.token,
             recheck=recheck,
         )
 

@@ -1,4 +1,5 @@
-"""Passes NOTIFY messages, in the status of a node, to the node that transfers secondary zones for all nodes."""
+"""Forwards NOTIFY messages to the one node that transfers secondary zones for the cluster. They travel in the status
+that each node sends."""
 
 from __future__ import annotations
 
@@ -13,11 +14,12 @@ SEND_DELAY = 0.2
 """Seconds within which NOTIFY messages for several zones are passed on together."""
 
 MAX_ZONES = 100
-"""Zones whose last NOTIFY is in the status."""
+"""The most zones whose last NOTIFY is listed in the status of a node."""
 
 
 class NotifiedZones:
-    """Calls `compare` with each zone for which any node got a NOTIFY, if this node transfers the zones."""
+    """On the node that transfers the zones, calls `compare` with each zone for which any node got a NOTIFY. That node
+    is the one that also sends the alerts. `compare` checks the zone's serial at its primary server."""
 
     def __init__(self, node: Node, members: Members, compare: Callable[[str], None]) -> None:
         self._node = node
@@ -47,13 +49,13 @@ class NotifiedZones:
         self._node.send_status()
 
     def _handle_others(self) -> None:
-        """Handles the new NOTIFY messages in the status of the other nodes."""
+        """Handles the NOTIFY messages that are new in the statuses of the other nodes."""
         if not self._members.is_alerting():
             return
-        received = {}
+        notify_times = {}
         for member in self._members.others():
             for zone, notified_at in member.notified.items():
-                received[member.name, zone] = notified_at
+                notify_times[member.name, zone] = notified_at
                 if self._handled.get((member.name, zone)) != notified_at:
                     self._compare(zone)
-        self._handled = received
+        self._handled = notify_times

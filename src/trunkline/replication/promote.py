@@ -21,41 +21,42 @@ from trunkline.store.contract import Revision
 T = TypeVar("T")
 
 TAKEOVER_TIMEOUT = 30.0
-"""Seconds in which a replica gets the last writes of the primary that hands over to it."""
+"""Seconds that a replica waits for the last writes of the primary that hands over to it."""
 
 
 async def promote(node: Node, members: Members, name: str, *, force: bool) -> Promoted:
     """Makes the node `name` the primary.
 
-    If the present primary cannot be reached, this must run on the node `name` itself, which then copies the writes that
-    other nodes have. With `force` it continues even if the present primary refuses, or if some writes cannot be copied.
+    If the present primary cannot be reached, this must run on the node `name` itself, which then copies from the other
+    nodes the writes that it lacks. With `force`, the promotion continues even if the present primary refuses, or if
+    some writes cannot be copied.
     """
     roles = roles_of(node)
-    if not roles.is_primary and name != node.place:
+    if not roles.is_primary and name != node.place:  # this node is not involved, so it forwards the request
         if roles.store.refusal:  # the URL of the primary is not known
             raise Conflict(roles.store.refusal)
         return Promoted(name, await roles.primary.promote(name))
     async with node.writing:
-        if roles.is_primary and name == node.place and not roles.newer:
+        if roles.is_primary and name == node.place and not roles.newer:  # there is nothing to do
             return Promoted(name, await roles.store.revision())
         if roles.is_primary and name != node.place:
             return Promoted(name, await _hand_over(node, members, roles, name))
-        replaced = roles.position.url
+        former_primary_url = roles.position.url
         if await _has_handed_over(roles, name, force=force):
             return Promoted(name, await roles.store.revision())
-        revision, silent = await _replace(node, members, roles, force=force)
-        return Promoted(name, revision, replaced, silent)
+        revision, unreachable_names = await _replace(node, members, roles, force=force)
+        return Promoted(name, revision, former_primary_url, unreachable_names)
 
 
 def roles_of(node: Node) -> NodeRoles:
-    """The roles of a primary and its replicas. Raises Conflict if the node shares its documents through etcd."""
+    """The NodeRoles of the node's store. Raises Conflict if the node uses etcd, where there is no primary."""
     if isinstance(node.store, ReplicatedStore) and isinstance(node.store.roles, NodeRoles):
         return node.store.roles
     raise Conflict("these nodes share their configuration through etcd: all are equal, and none is the primary")
 
 
 async def _hand_over(node: Node, members: Members, roles: NodeRoles, name: str) -> Revision:
-    """Ends this node's time as the primary. When this returns, the other node makes the writes."""
+    """Hands the role of primary from this node to the node `name`. When this returns, that node makes the writes."""
     successor = next((member for member in members.present() if member.name == name), None)
     if successor is None:
         raise NotFound(f"there is no node {name}: `trunkline show nodes` lists them")
@@ -73,6 +74,7 @@ async def _hand_over(node: Node, members: Members, roles: NodeRoles, name: str) 
     except TrunklineError as error:
         raise Conflict(f"{name} cannot become the primary: {error}") from error
     promotion = _next_promotion(roles.promotion, name, url)
+    # A node of an older release takes over without asking. Resuming as the primary could then result in two primaries.
     fallback = _next_promotion(promotion, node.place, members.url) if successor.asks_to_take_over else None
     revision = await roles.hand_over(promotion, fallback)
     await node.wait_for_revision(revision, published=False)
@@ -99,7 +101,7 @@ async def _has_handed_over(roles: NodeRoles, name: str, *, force: bool) -> bool:
         if force:
             return False
         if isinstance(error, Unreachable) and await _responds(primary):
-            return False  # that node is a replica too, and its primary is gone
+            return False  # the node that this node follows is a replica too, and the real primary is gone
         if isinstance(error, Unreachable):
             raise Conflict(
                 f"the connection to {primary.name} broke while it handed over: run the command again. If that cannot "
@@ -130,27 +132,31 @@ async def _responds(node: RemoteNode) -> bool:
 
 
 async def _replace(node: Node, members: Members, roles: NodeRoles, *, force: bool) -> tuple[Revision, tuple[str, ...]]:
-    """Makes this node the primary without the present primary. Returns the revision from which on this node makes the
-    writes, and the nodes that could not be reached."""
+    """Makes this node the primary without the consent of the present primary. Returns the revision of the promotion,
+    and the names of the other nodes that could not be reached, apart from the former primary."""
     urls = members.urls
-    replaced = roles.position.url
-    others = OtherNodes(roles, {name: roles.node_at(url) for name, url in urls.items()}, force=force)
+    former_primary_url = roles.position.url
+    remote_nodes = {name: roles.node_at(url) for name, url in urls.items()}
+    others = OtherNodes(roles, remote_nodes, force=force)
     promotion = _next_promotion(await others.newest_promotion(), node.place, members.url)
-    former = {name for name, url in urls.items() if url == replaced}
+    former_primary_names = {name for name, url in urls.items() if url == former_primary_url}
     if not force:
-        _refuse_if_behind(members, roles, others, former)
+        _refuse_if_behind(members, roles, others, former_primary_names)
     if not (force and roles.is_primary):  # with `force`, an outdated primary keeps its documents
         await others.take_writes(promotion)
     revision = await roles.promote(promotion)
     await node.wait_for_revision(revision, published=False)
-    return revision, tuple(sorted(others.silent - former))
+    return revision, tuple(sorted(others.silent - former_primary_names))
 
 
-def _refuse_if_behind(members: Members, roles: NodeRoles, others: OtherNodes, former: Collection[str]) -> None:
+def _refuse_if_behind(
+    members: Members, roles: NodeRoles, others: OtherNodes, former_primary_names: Collection[str]
+) -> None:
     """Raises Conflict if a node that cannot be reached may have writes that this node lacks.
 
-    A replica may have received the last writes of the `former` primary; its last status may show that. If this node is
-    a primary that was restored from an old backup, it has known the other nodes' revisions since its start.
+    There are two cases. If this node is a primary that was restored from an old backup, `roles.newer` has the highest
+    revision of the other nodes, and a node with that revision must be reachable. Otherwise all replicas must be
+    reachable, because any of them may have received the last writes of the former primary.
     """
     if roles.newer:
         if roles.newer > others.newest:
@@ -160,11 +166,11 @@ def _refuse_if_behind(members: Members, roles: NodeRoles, others: OtherNodes, fo
             )
         return
     replicas = [member for member in members.present() if member.role is NodeRole.REPLICA and member.reachable]
-    ahead = {replica.name for replica in replicas if replica.revision > others.newest}
-    silent_replicas = others.silent - set(former)
-    if unknown := sorted(ahead | silent_replicas):
+    replicas_ahead = {replica.name for replica in replicas if replica.revision > others.newest}
+    silent_replicas = others.silent - set(former_primary_names)
+    if names_in_doubt := sorted(replicas_ahead | silent_replicas):
         raise Conflict(
-            f"{', '.join(unknown)} cannot be reached, and may have writes that this node would not get: run "
+            f"{', '.join(names_in_doubt)} cannot be reached, and may have writes that this node would not get: run "
             "the command again when that works, or give --force to continue without them"
         )
 
@@ -177,9 +183,8 @@ def _next_promotion(last: Promotion | None, name: str, url: str) -> Promotion:
 class OtherNodes:
     """The other nodes, from which a node that replaces the primary takes the writes that it lacks.
 
-    `silent` has the names of the nodes that cannot be reached. If a node cannot send its writes for another reason, the
-    methods raise Conflict, or with `force` leave the node out. `newest` is the highest revision of this node and all
-    queried nodes.
+    A node that cannot be reached is left out. If a node cannot send its writes for another reason, the methods raise
+    Conflict, or with `force` leave that node out too.
     """
 
     def __init__(self, roles: NodeRoles, nodes: Mapping[str, RemoteNode], *, force: bool = False) -> None:
@@ -187,13 +192,15 @@ class OtherNodes:
         self._nodes = dict(nodes)
         self._force = force
         self.silent: set[str] = set()
+        """The names of the nodes that cannot be reached."""
         self.newest: Revision = 0
+        """The highest revision among this node and all queried nodes."""
 
     async def newest_promotion(self) -> Promotion | None:
         """The last promotion that any node knows.
 
-        This also checks that each node's history matches this node's, up to the last revision that both have. Later it
-        would be too late to refuse the promotion.
+        This also checks that each node's history matches this node's, up to the last revision that both have. The check
+        is made now, because the promotion cannot be refused once other nodes have learned of it.
         """
         self.newest = await self._roles.store.revision()
         newest = self._roles.promotion
@@ -205,8 +212,11 @@ class OtherNodes:
         return newest
 
     async def take_writes(self, promotion: Promotion) -> None:
-        """Copies all writes that this node lacks, before it writes `promotion`. The other nodes learn of the promotion
-        first, so that they get no more writes from a former primary that only they can reach."""
+        """Copies all writes that this node lacks. Call it before `promotion` is written.
+
+        The other nodes are told of the promotion first. They then stop copying from the former primary, which they may
+        still reach although this node cannot.
+        """
         if promotion.url:
             messages = [other.exchange_promotion(promotion) for other in self._nodes.values()]
             await asyncio.gather(*messages, return_exceptions=True)  # a slow node learns of it later
@@ -216,11 +226,12 @@ class OtherNodes:
                 await self._ask(store.local_copy.take_writes, only=other)
 
     async def _ask(self, call: Callable[[RemoteNode], Awaitable[T]], only: RemoteNode | None = None) -> list[T]:
-        """Makes a call for each node, or for `only` one node. Returns the results, and drops the nodes that fail."""
-        asked = {name: other for name, other in self._nodes.items() if only is None or other is only}
-        outcomes = await asyncio.gather(*map(call, asked.values()), return_exceptions=True)
+        """Calls `call` with each node, or only with the node `only`. Returns the results of the calls that succeed.
+        Nodes whose calls fail are dropped."""
+        asked_nodes = {name: other for name, other in self._nodes.items() if only is None or other is only}
+        outcomes = await asyncio.gather(*map(call, asked_nodes.values()), return_exceptions=True)
         results = []
-        for name, outcome in zip(asked, outcomes, strict=True):
+        for name, outcome in zip(asked_nodes, outcomes, strict=True):
             if isinstance(outcome, BaseException):
                 self._drop(name, outcome)
             else:

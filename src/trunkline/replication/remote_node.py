@@ -41,8 +41,8 @@ if TYPE_CHECKING:
 T = TypeVar("T")
 
 LONG_POLL_SECONDS = 2.0
-"""How long the other node waits for new writes or reports before it returns an empty response. It is short, because a
-broken connection is only detected after this time."""
+"""How long the other node waits for new writes or reports before it returns an empty response. The time is short,
+because a broken connection is only detected when a response is overdue."""
 
 SINCE_HEADER = "X-In-Use-Since"
 """The header with the time at which the line table was selected."""
@@ -90,18 +90,19 @@ class RemoteNode:
         self.url = url
         self.name = f"the node at {shown_url(url)}"
         self.diff_base: SqliteStore | None = None
-        """This node's copy of the other node's documents. With it, `write` sends diffs."""
+        """This node's copy of the other node's documents. If it is set, `write` sends large objects as diffs from
+        it."""
         self._http = HttpConnection(url, token, timeout=TIMEOUT)
         self._long_poll = HttpConnection(url, token, timeout=2 * LONG_POLL_SECONDS)
-        self._large = HttpConnection(url, token, timeout=LARGE_TIMEOUT)
-        self._quick = HttpConnection(url, token, timeout=ROLE_TIMEOUT)
-        for connection in (self._http, self._long_poll, self._large, self._quick):
+        self._large_transfers = HttpConnection(url, token, timeout=LARGE_TIMEOUT)
+        self._role_requests = HttpConnection(url, token, timeout=ROLE_TIMEOUT)
+        for connection in (self._http, self._long_poll, self._large_transfers, self._role_requests):
             connection.add_header(PROCESS_HEADER, process)
 
     async def copy(self) -> Copy:
         """See Source.copy."""
         try:
-            return await self._request(self._large, COPY, "GET", "/documents")
+            return await self._request(self._large_transfers, COPY, "GET", "/documents")
         except Unauthorized:
             raise Unauthorized(Reason("follow_token_refused")) from None
 
@@ -112,7 +113,9 @@ class RemoteNode:
 
     async def whole_writes(self, after: Revision, digest: str) -> Writes:
         """See Source.whole_writes."""
-        return await self._request(self._large, WRITES, "GET", "/writes", params={"after": after, "digest": digest})
+        return await self._request(
+            self._large_transfers, WRITES, "GET", "/writes", params={"after": after, "digest": digest}
+        )
 
     async def require_write(self, revision: Revision, digest: str) -> None:
         """Raises Conflict if the other node has a different write of that revision."""
@@ -151,24 +154,26 @@ class RemoteNode:
         except Conflict:
             if not idempotency_key.former_digest:
                 raise
+        # The key may have been stored with the digest that the request had before its sender was renamed.
         return await self.written_with(IdempotencyKey(idempotency_key.value, idempotency_key.former_digest))
 
     async def earlier_writes(self, before: Revision, *, diffs: bool) -> tuple[SentWrite, ...]:
         """See Source.earlier_writes."""
         query = {"before": before}
         headers = ACCEPT_DIFFS if diffs else {}
-        return await self._request(self._large, SENT_WRITES, "GET", "/history", params=query, headers=headers)
+        return await self._request(self._large_transfers, SENT_WRITES, "GET", "/history", params=query, headers=headers)
 
     async def refusal(self) -> None:
-        """See Source.refusal. A primary that can be followed takes writes."""
+        """See Source.refusal. Always None, because a primary that can be followed also takes writes."""
 
     async def close(self) -> None:
-        """See Source.close. The connections end with this object, because other requests may still use them."""
+        """See Source.close. It does nothing, because other requests may still use the connections. They are closed when
+        this object is freed."""
 
     async def public_revision(self) -> Revision | None:
-        """The revision of the other node's documents, which needs no token; None if it is not known."""
+        """Reads the revision of the other node from /readyz, which needs no token. Returns None if that fails."""
         try:
-            readiness = await in_daemon_thread(partial(self._quick.json, "GET", "/readyz"))
+            readiness = await in_daemon_thread(partial(self._role_requests.json, "GET", "/readyz"))
             return REVISION.validate_python(readiness["revision"])
         except (TrunklineError, LookupError, TypeError, ValidationError):
             return None
@@ -182,35 +187,43 @@ class RemoteNode:
         return await self._send_promotion(promotion, {})
 
     async def take_over(self, promotion: Promotion) -> Promotion | None:
-        """Asks the former primary whether this node may replace it; returns the promotion that counts. An older release
-        ignores the header, and never resumes as the primary by itself."""
+        """Asks the former primary whether this node may replace it. Returns the newest promotion that it knows:
+        `promotion` if it agrees. An older release ignores the header, which is safe, because it never resumes as the
+        primary by itself."""
         return await self._send_promotion(promotion, {TAKE_OVER_HEADER: "yes"})
 
     async def _send_promotion(self, promotion: Promotion | None, extra_headers: Mapping[str, str]) -> Promotion | None:
         content = PROMOTION.dump_json(promotion)
         headers = {**JSON_CONTENT, **extra_headers}
-        return await self._request(self._quick, PROMOTION, "POST", "/promotion", content=content, headers=headers)
+        return await self._request(
+            self._role_requests, PROMOTION, "POST", "/promotion", content=content, headers=headers
+        )
 
     async def promote(self, name: str) -> Revision:
-        """Has the primary hand over to a node; returns the revision from which on that node makes the writes."""
-        request = partial(self._large.json, "POST", "/v1/nodes/promote", {"name": name}, timeout=PROMOTE_TIMEOUT)
+        """Asks the primary to hand over to the node `name`. Returns the revision of the promotion."""
+        request = partial(
+            self._large_transfers.json, "POST", "/v1/nodes/promote", {"name": name}, timeout=PROMOTE_TIMEOUT
+        )
         response = await in_daemon_thread(request)
         return int(response["revision"])
 
     async def note(self, status: Member) -> tuple[Member, ...]:
-        """Sends the status of this node; returns the status of all nodes that the other node knows, its own first."""
+        """Sends the status of this node. Returns the other node's status, followed by all other statuses that it
+        knows."""
         content = MEMBER.dump_json(status)
         return await self._request(self._http, MEMBERS, "POST", "/nodes", content=content, headers=JSON_CONTENT)
 
     async def line_table(self) -> tuple[bytes, float]:
         """The line table of the other node; see `exchange.read_shared_table`."""
-        response = await in_daemon_thread(partial(self._large.request, "GET", "/v1/replication/line_table"))
+        response = await in_daemon_thread(partial(self._large_transfers.request, "GET", "/v1/replication/line_table"))
         return response.content, float(response.headers[SINCE_HEADER])
 
     async def send_line_table(self, archive: bytes, since: float) -> None:
         """Sends a line table for the other node to use; see `exchange.take_shared_table`."""
         path = "/v1/replication/line_table"
-        await in_daemon_thread(partial(self._large.request, "POST", path, content=archive, params={"since": since}))
+        await in_daemon_thread(
+            partial(self._large_transfers.request, "POST", path, content=archive, params={"since": since})
+        )
 
     async def report(self, reports: Reports) -> None:
         """Sends the check results of one location."""

@@ -40,8 +40,14 @@ UNREPLICATED = "unreplicated_writes"
 
 
 class ReplicaSet:
-    """Runs the loops of one node. `follow` is the URL in `serve --follow`, `url` where the other nodes reach this node,
-    and `state` its state folder. `secret` reads the token in that folder."""
+    """Runs the loops of one node.
+
+    follow    the URL in `serve --follow`
+    url       where the other nodes reach this node
+    state     the node's state folder
+    secret    a function that reads the token in that folder
+    connect   a function that creates a client for the node at a URL
+    """
 
     def __init__(
         self,
@@ -81,26 +87,28 @@ class ReplicaSet:
         """Exchanges reports and line tables with whichever node is the primary."""
         while True:
             roles = await self._roles()
-            moved = roles.moved
+            role_changed = roles.moved
             position = roles.position
             self._members.role = position.role
             self._members.primary = roles.promotion.node if roles.promotion else ""
-            running = None
+            exchange_task = None
             if position.url:
                 exchange = Exchange(self._node, self._members, self._connect(position.url))
-                running = asyncio.create_task(exchange.run())
+                exchange_task = asyncio.create_task(exchange.run())
             try:
-                while not moved.is_set() and roles is await self._roles():
-                    await is_set_within(moved, PROMOTION_INTERVAL)
-                    if running and running.done():
-                        running.result()  # raises the error that ended the exchange
+                # `self._roles()` returns a new object after the store was closed and opened again.
+                while not role_changed.is_set() and roles is await self._roles():
+                    await is_set_within(role_changed, PROMOTION_INTERVAL)
+                    if exchange_task and exchange_task.done():
+                        exchange_task.result()  # raises the error that ended the exchange
             finally:
-                if running:
-                    running.cancel()
-                    await asyncio.wait({running})
+                if exchange_task:
+                    exchange_task.cancel()
+                    await asyncio.wait({exchange_task})
 
     async def _exchange_with_replicas(self) -> None:
-        """Exchanges reports and status, so that replicas fail over alike and send one alert if the primary is gone."""
+        """Exchanges reports and status with the other replicas. If the primary is gone, the replicas then still give
+        the same answers, and only one of them sends alerts."""
         await Exchanges(self._node, self._members, self._members.url, self._connect, self._not_exchanged_with).run()
 
     def _not_exchanged_with(self) -> frozenset[str]:
@@ -120,19 +128,20 @@ class ReplicaSet:
     async def _ask_all_nodes(self, roles: NodeRoles) -> None:
         """Exchanges the last promotion with all nodes, and compares their revisions with this node's revision."""
         await asyncio.gather(*(self._exchange_promotion(roles, url) for url in self._other_urls()))
-        await roles.compare({name: await self._connection(url) for name, url in self._members.urls.items()})
+        connections = {name: await self._connection(url) for name, url in self._members.urls.items()}
+        await roles.compare(connections)
         others = [entry for name, entry in self._node.config.nodes.items() if name != self._node.place]
-        if all(entry.url for entry in others):
+        if all(entry.url for entry in others):  # a node without a URL could not be asked
             roles.confirm()
 
     def _other_urls(self) -> Collection[str]:
         """The known URLs of the other nodes."""
-        listed = {entry.url for entry in self._node.config.nodes.values()}
-        return {self._follow, *listed} - {"", self._members.url}
+        listed_urls = {entry.url for entry in self._node.config.nodes.values()}
+        return {self._follow, *listed_urls} - {"", self._members.url}
 
     async def _connection(self, url: str) -> RemoteNode:
-        """A client with the token of the state folder, which all nodes know. The token of `serve --follow` may be
-        revoked when it is no longer needed."""
+        """A client for the node at a URL. It uses the token in the state folder, which all nodes accept. The token of
+        `serve --follow` is not used, because operators may revoke it once the node has joined."""
         if url not in self._connections:
             secret = await asyncio.to_thread(self._secret)
             self._connections[url] = RemoteNode(url, secret, self._members.process)
@@ -145,14 +154,15 @@ class ReplicaSet:
             if (await self._roles()).is_primary:
                 status = self._members.this()
                 self._members.note_running(status)
-                refusals = await asyncio.gather(*(self._announce(status, url) for url in self._other_urls()))
-                namesakes = sorted(url for url in refusals if url)
-                problem = Reason(NAME_TAKEN, name=status.name, url=namesakes[0]) if namesakes else None
+                outcomes = await asyncio.gather(*(self._announce(status, url) for url in self._other_urls()))
+                namesake_urls = sorted(url for url in outcomes if url)
+                problem = Reason(NAME_TAKEN, name=status.name, url=namesake_urls[0]) if namesake_urls else None
                 self._node.problems.note(NAME_TAKEN, problem)
             await asyncio.sleep(HEARTBEAT)
 
     async def _announce(self, status: Member, url: str) -> str:
-        """Sends the status to a URL. Returns the URL if its node has the name of this node, else an empty text."""
+        """Sends the status to a URL. Returns that URL if the node there has the same name as this node, and otherwise
+        an empty string."""
         try:
             other = await self._connection(url)
             sender, *relayed = await other.note(status)
@@ -172,8 +182,8 @@ class ReplicaSet:
         except TrunklineError as error:
             if reason_of(error).code == OWN_URL:
                 return
-            is_unknown = isinstance(error, Unauthorized)
-            failure = "this node's token was rejected" if is_unknown else str(error)
+            is_token_rejected = isinstance(error, Unauthorized)
+            failure = "this node's token was rejected" if is_token_rejected else str(error)
             if self._logged_failures.get(url) != failure:
                 log.warning(f"{other.name} does not name the primary: {failure}")
             self._logged_failures[url] = failure
@@ -184,25 +194,25 @@ class ReplicaSet:
 
     async def _report_unreplicated(self) -> None:
         """Reports a problem while the state folder has files with unreplicated writes."""
-        saved: Mapping[Path, int] = {}
+        counts_by_file: Mapping[Path, int] = {}
         while True:
             with suppress(OSError):  # such as no free file descriptor: the next attempt may succeed
-                saved = await asyncio.to_thread(saved_writes, self._state)
-            reason = Reason(UNREPLICATED, count=sum(saved.values()), paths=tuple(map(str, saved)))
-            self._node.problems.note(UNREPLICATED, reason if saved else None)
+                counts_by_file = await asyncio.to_thread(saved_writes, self._state)
+            reason = Reason(UNREPLICATED, count=sum(counts_by_file.values()), paths=tuple(map(str, counts_by_file)))
+            self._node.problems.note(UNREPLICATED, reason if counts_by_file else None)
             await asyncio.sleep(UPKEEP_INTERVAL)
 
     async def _restore_token(self) -> None:
-        """Stores the token of this node again if it was revoked, because the node was removed while it was unreachable.
-        Otherwise no command on its machine would work until its next start."""
+        """Stores the token of this node again if it was revoked. That happens if the node is removed while it is
+        unreachable. Without the token, no command on this machine would work until the node's next start."""
         name = local_name(self._node.place)
         while True:
             config = self._node.config
             has_promotion = bool(self._members.primary)
             needs_own_token = has_promotion or self._members.role is NodeRole.REPLICA
-            has_joined = needs_own_token and self._node.place in config.nodes
+            is_listed = self._node.place in config.nodes
             with suppress(StoreUnreadable):  # the next round tries again
-                if has_joined and name not in config.tokens:
+                if needs_own_token and is_listed and name not in config.tokens:
                     secret = await asyncio.to_thread(self._secret)
                     async with self._node.writing:
                         await create_internal_documents(self._node.store, secret, name)
@@ -211,13 +221,14 @@ class ReplicaSet:
             await asyncio.sleep(UPKEEP_INTERVAL)
 
     async def _revoke_first_token(self) -> None:
-        """Revokes the token of the first primary, which is not named after a node. Once each node has its own token,
-        only a lost disk may still hold it."""
+        """Revokes the token LOCAL, which the first primary used before each node had a token with its own name. Once
+        all nodes have such tokens, no node needs LOCAL, and it may still be on a disk that was lost."""
         node = self._node
         tokens = self._node.config.tokens
         if LOCAL in tokens and all(local_name(name) in tokens for name in node.config.nodes):
             async with node.writing:
-                await node.write([Edit(Token.kind, LOCAL, None)], "each node has a token of its own")
+                deletion = Edit(Token.kind, LOCAL, body=None)
+                await node.write([deletion], "each node has a token of its own")
 
     async def _roles(self) -> NodeRoles:
         """The roles of the store; waits until the store is open."""

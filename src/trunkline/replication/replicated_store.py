@@ -1,4 +1,4 @@
-"""The store of a node: a local store, and the source that it follows while it does not make all writes itself.
+"""The store of a node: a local store, and the source (the primary or etcd) that it copies unless it is the primary.
 
 makes all writes ◄── promotions, see roles.py ──► follows the source ◄──► refuses writes while the source fails
                                                      │          ▲
@@ -99,8 +99,8 @@ class ReplicatedStore:
         self._is_source_unreachable = False
         self._last_error: Reason | None = None
         self._last_error_until = 0.0
-        """Until this monotonic time, the source's last error is raised again without a new request. Otherwise each of
-        the several requests of a write would wait for the error."""
+        """Until this monotonic time, the source's last error is raised again without a new request. One write makes
+        several requests, and each of them would otherwise wait for its own timeout."""
 
     async def write(
         self,
@@ -124,7 +124,7 @@ class ReplicatedStore:
                 )
             require_distinct(edits)
             for edit in edits:
-                if edit.body is not None:  # the truth value of a JsonObject would parse its whole text
+                if edit.body is not None:  # not `if edit.body`, which would parse the whole text of a JsonObject
                     encode(edit.body)  # raises for a body that is not JSON, as the local store would
             request = WriteRequest(tuple(edits), by, why, at, expected, idempotency_key, rechecked=recheck is not None)
             revision = await self._call_source(source.write, request, recheck)
@@ -214,7 +214,7 @@ class ReplicatedStore:
         try:
             return await method(*args, **kwargs)
         except (errors.Conflict, errors.StoreNotWritable):
-            raise  # a source raises StoreNotWritable only for errors of this node
+            raise  # StoreNotWritable from a source is about this node's copy, so the source is not marked as failing
         except errors.TrunklineError as error:
             if isinstance(error, errors.Unreachable):
                 self._is_source_unreachable = True
@@ -270,7 +270,8 @@ class ReplicatedStore:
 
     @asynccontextmanager
     async def not_following(self) -> AsyncIterator[None]:
-        """Pauses the copying inside the context, so that `follow` and `LocalCopy.take_writes` can be called."""
+        """Pauses the copying of writes inside the context, so that `follow` and `LocalCopy.take_writes` can be
+        called."""
         await self._stop()
         try:
             await self.local_copy.read_position()
@@ -319,7 +320,8 @@ class ReplicatedStore:
 
     async def _follow_once(self, source: Source) -> None:
         if self._is_source_unreachable:
-            await source.revision()  # this request ends the failure at once; waiting for the next write may take long
+            # This request returns at once, and so shows that the source is back. Waiting for a write may take long.
+            await source.revision()
             self._set_follow_failure(None)
             self._is_source_unreachable = False
         if self.roles:
@@ -337,12 +339,12 @@ class ReplicatedStore:
         self._follow_failure = failure
 
     async def _complete_history(self) -> None:
-        """Copies the history from before the first copy, so that rollbacks reach just as far back if this node becomes
-        the primary. After a planned switch, this node gets the rest of the history from the former primary."""
+        """Copies the writes that were made before this node's first copy, so that rollbacks can go just as far back if
+        this node becomes the primary."""
         source = self.source
         while source:
             await self.local_copy.lacks_history.wait()
-            source = self.source or source
+            source = self.source or source  # a node that became the primary keeps copying from the former primary
             try:
                 await self.local_copy.extend_history(source)
             except errors.TrunklineError:

@@ -39,7 +39,8 @@ class Position:
 
 
 def position_of(node: str, follow: str, promotion: Promotion | None) -> Position:
-    """The role according to the last promotion. Before any promotion, `follow` decides: the URL in `serve --follow`."""
+    """The position of the node named `node`, according to the last promotion. If there was no promotion yet, the node
+    is a replica if it was started with `serve --follow`, whose URL is `follow`."""
     if promotion is None:
         return Position(NodeRole.REPLICA, follow) if follow else Position(NodeRole.PRIMARY)
     if promotion.node == node:
@@ -57,32 +58,31 @@ class NodeRoles:
 
     The newest Promotion document names the primary, for all nodes. A planned switch is a write of this document: it is
     the last write of the former primary, and the new primary makes all later writes.
-
-    position      the role of this node, and the URL of the primary if that is another node
-    moved         is set, and replaced with a new event, when the role changes
-    newer         the last revision of other nodes, if they have newer documents than this primary; else 0
     """
 
     primary: RemoteNode
     """The node that is followed."""
 
     def __init__(self, store: ReplicatedStore, node: str, follow: str, connect: Callable[[str], RemoteNode]) -> None:
-        """`follow` is the URL of the primary before any promotion, empty if this node is the primary. `connect` creates
-        a client for the node at a URL."""
+        """`node` is the name of this node. `follow` is the URL in `serve --follow`, or empty. `connect` creates a
+        client for the node at a URL."""
         self.store = store
         self.node = node
         self._follow = follow
         self.node_at = connect
         self.promotion: Promotion | None = None
         self.position = Position(NodeRole.PRIMARY)
+        """The role of this node, and the URL of the primary if that is another node."""
         self.moved = asyncio.Event()
+        """When `position` changes, this event is set and replaced with a new event."""
         self.newer: Revision = 0
+        """If this node is the primary and other nodes have newer documents: their highest revision. Otherwise 0."""
         self._ahead: dict[str, Revision] = {}
         """The revisions of the nodes with newer documents. A node's entry stays while it cannot be reached."""
         self._successor: Promotion | None = None
-        """A new primary that cannot be followed yet, because it may still lack the last writes."""
+        """The promotion of a new primary that cannot be followed yet, because it may still lack the last writes."""
         self._released: Promotion | None = None
-        """The new primary that asked whether it may take over."""
+        """The promotion that this node has agreed to, when the new primary asked whether it may take over."""
         self._confirming: asyncio.Task[None] | None = None
 
     @property
@@ -91,20 +91,22 @@ class NodeRoles:
         return self.position.role is NodeRole.PRIMARY
 
     async def start(self) -> None:
-        """Takes the role of this node, and begins to follow the primary if that is another node."""
+        """Reads this node's role from the store, and begins to follow the primary if that is another node."""
         self._set_role(_promotion_in(await self.store.read(Promotion.kind)))
-        listed = await self.store.read(ClusterNode.kind)
-        urls = {entry.key: str(entry.body.get("url", "")) for entry in listed.documents}
+        node_entries = await self.store.read(ClusterNode.kind)
+        urls = {entry.key: str(entry.body.get("url", "")) for entry in node_entries.documents}
         if self.is_primary and len(urls) > 1:
             self.store.writable.clear()
             self._confirming = asyncio.create_task(self._confirm(urls))
         await self.store.start()
 
     async def _confirm(self, urls: Mapping[str, str]) -> None:
-        """Lets writes begin after CONFIRMATION_DELAY, even if other nodes are silent. Before that, it asks them for
-        newer documents: a store from a backup would otherwise make writes of its own at once."""
+        """Asks the other nodes for newer documents, and then lets writes begin after CONFIRMATION_DELAY, even if some
+        nodes are silent. Without the question, a primary that was restored from a backup would at once make writes that
+        conflict with theirs."""
         try:
-            await self.compare({name: self.node_at(url) for name, url in urls.items() if url and name != self.node})
+            others = {name: self.node_at(url) for name, url in urls.items() if url and name != self.node}
+            await self.compare(others)
             await asyncio.sleep(CONFIRMATION_DELAY)
         except Exception:
             log.exception("internal error while querying other nodes for a newer configuration")
@@ -122,7 +124,7 @@ class NodeRoles:
             await asyncio.wait({self._confirming})
 
     async def close(self) -> None:
-        """Ends all tasks. Writes that wait find the store closed."""
+        """Ends all tasks. Waiting writes are woken, and then fail because the store is closed."""
         await self._end_confirming()
         self.store.writable.set()
 
@@ -141,9 +143,9 @@ class NodeRoles:
                 "and that URL"
             )
         self.store.follow(self.primary if self.position.url else None)
-        moved = self.moved
+        former_event = self.moved
         self.moved = asyncio.Event()
-        moved.set()
+        former_event.set()
 
     # Promotions
 
@@ -156,8 +158,8 @@ class NodeRoles:
         """Makes another node the primary.
 
         The promotion is the last write of this node; later writes wait until the other node has taken over. If that
-        does not happen in time, this node writes `fallback` to remain the primary, and raises Conflict. Without
-        `fallback`, the other node may take over at any time.
+        does not happen in time, this raises Conflict. `fallback` is a promotion of this node, which it then writes to
+        remain the primary. If `fallback` is None, the other node may still take over at any later time.
         """
         async with self._changing():
             revision = await self._write_promotion(promotion)
@@ -182,10 +184,10 @@ class NodeRoles:
     async def learn(self, promotion: Promotion) -> None:
         """Applies a promotion that another node reported. Ignores it if a newer promotion is known."""
         if promotion.node == self.node or not promotion.replaces(self.promotion):
-            return  # a promotion of this node counts when it has copied all writes up to it
+            return  # a promotion of this node only counts once this node has copied it, with all writes before it
         log.warning(f"{promotion.node} was made the primary")
-        if not position_of(self.node, self._follow, promotion).url:
-            await self.promote(promotion)  # writes the promotion, so that a restart does not forget it
+        if not position_of(self.node, self._follow, promotion).url:  # the new primary cannot be followed
+            await self.promote(promotion)  # stores the promotion here, so that a restart does not forget it
             return
         async with self.store.not_following():
             self._set_role(promotion)  # the promotion itself arrives with the primary's writes
@@ -197,7 +199,7 @@ class NodeRoles:
     @asynccontextmanager
     async def _changing(self) -> AsyncIterator[None]:
         """Makes writes wait, and copies nothing, while the role changes."""
-        await self._end_confirming()  # that task would let writes begin
+        await self._end_confirming()  # otherwise `_confirm` might let writes begin during the change
         try:
             async with self.store.not_following():
                 self.store.writable.clear()
@@ -206,7 +208,7 @@ class NodeRoles:
             self.store.writable.set()
 
     async def _write_promotion(self, promotion: Promotion) -> Revision:
-        former = self.promotion
+        former_promotion = self.promotion
         reason = f"{promotion.node} is the primary"
         self._set_role(promotion)
         try:
@@ -214,14 +216,15 @@ class NodeRoles:
             edits = [edit_of(promotion), edit_of(await self._serial_skip(promotion))]
             revision = await self.store.local.write(edits, by=promotion.node, why=reason, at=promotion.at)
         except StoreUnreadable:
-            self._set_role(former)
+            self._set_role(former_promotion)
             raise
-        self._ahead.clear()  # an operator has decided
+        self._ahead.clear()  # with the promotion, an operator has decided whose documents count
         return revision
 
     async def _serial_skip(self, promotion: Promotion) -> SerialSkip:
-        """The SerialSkip to write together with a promotion. Serials are raised unless the former primary handed over,
-        because it may have used the next revisions, and so the next serials, for other records."""
+        """The SerialSkip to write together with a promotion. Unless the former primary handed over, the SOA serials are
+        increased: that node may have made writes that this node lacks, and published other records under the next
+        serials."""
         stored = (await self.store.read(SerialSkip.kind)).documents
         skip = SerialSkip.model_validate(stored[0].body) if stored else NO_SKIP
         is_handed_over = promotion.node != self.node
@@ -233,7 +236,7 @@ class NodeRoles:
         """Waits until the new primary has copied all writes, for at most HANDOVER_TIMEOUT. Returns whether it has."""
         deadline = time.monotonic() + HANDOVER_TIMEOUT
         while self.position.url and time.monotonic() < deadline:
-            with suppress(TrunklineError):  # the copying of writes, which starts next, reports the error
+            with suppress(TrunklineError):  # the copying of writes starts after this wait, and reports the error
                 if await self.primary.exchange_promotion(promotion) == promotion:
                     return True
             await asyncio.sleep(POLL_INTERVAL)
@@ -255,7 +258,7 @@ class NodeRoles:
         except Conflict:
             if not await give_up_own_writes(self.store, self.primary):
                 raise
-        except Unauthorized:  # also if the other node has a new store, which knows no tokens
+        except Unauthorized:  # the token may be revoked, or the other node may have a new store that knows no tokens
             primary_revision = await self.primary.public_revision()
             if primary_revision is not None and primary_revision < local_copy.revision:
                 raise older_source(primary_revision, local_copy.revision) from None
@@ -271,8 +274,9 @@ class NodeRoles:
             self._successor = promotion
 
     async def _confirmed_by_former(self, promotion: Promotion) -> Promotion:
-        """Asks the former primary which promotion counts: that node stays the primary if this node does not ask in
-        time. Writes wait for the response, because the former primary would send them back to this node."""
+        """Asks the former primary whether this node may take over, and returns the promotion that counts. If this node
+        asks too late, the former primary has resumed. Writes wait for the response, because the former primary would
+        only send them back to this node."""
         self.store.writable.clear()
         try:
             confirmed = await self.primary.take_over(promotion)
@@ -291,10 +295,12 @@ class NodeRoles:
             await asyncio.gather(*(self._ask_revision(name, other) for name, other in others.items()))
         if self.is_primary:  # the role may have changed during the requests
             own_revision = await self.store.revision()
-            ahead = {name: revision for name, revision in self._ahead.items() if revision > own_revision}
-            self.newer = max(ahead.values(), default=0)
-            older = Reason("primary_is_older", nodes=tuple(sorted(ahead)), newest=self.newer, revision=own_revision)
-            self.store.refusal = older if ahead else None
+            revisions_ahead = {name: revision for name, revision in self._ahead.items() if revision > own_revision}
+            self.newer = max(revisions_ahead.values(), default=0)
+            reason = Reason(
+                "primary_is_older", nodes=tuple(sorted(revisions_ahead)), newest=self.newer, revision=own_revision
+            )
+            self.store.refusal = reason if revisions_ahead else None
 
     async def _ask_revision(self, name: str, other: RemoteNode) -> None:
         with suppress(TrunklineError, TimeoutError):
@@ -308,8 +314,8 @@ class NodeRoles:
         if revision <= await self.store.revision():
             return 0
         changes = [change for write in await other.promotions() for change in write.changes]
-        bodies = [change.after for change in changes if change.kind == Promotion.kind]
-        others_promotion = Promotion.model_validate(bodies[-1]) if bodies else None
+        promotion_bodies = [change.after for change in changes if change.kind == Promotion.kind]
+        others_promotion = Promotion.model_validate(promotion_bodies[-1]) if promotion_bodies else None
         if self.promotion and self.promotion.replaces(others_promotion):
             return 0
         return revision

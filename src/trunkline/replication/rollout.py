@@ -1,4 +1,5 @@
-"""Staged rollout: some nodes apply new documents first and check their answers, and the others wait for them."""
+"""Staged rollout: the *first nodes* (`settings.rollout.first`) apply new documents and check their own answers. The
+other nodes wait for that check."""
 
 from __future__ import annotations
 
@@ -19,14 +20,14 @@ RETRY_DELAY = 1.0
 """Seconds until a node that did not answer correctly checks itself again."""
 
 ANNOUNCE_TIMEOUT = 1.0
-"""Seconds that a first node waits until another node knows which documents it is about to use."""
+"""Seconds that a first node waits, before it uses new documents, until another node knows that it has them."""
 
 IDLE_INTERVAL = 60.0
 """Seconds between checks while nothing changes."""
 
 
 class Rollout:
-    """Decides which documents this node may publish. `run` checks the answers if this node applies documents first."""
+    """Decides which documents this node may publish. On a first node, `run` also checks this node's answers."""
 
     def __init__(self, node: Node, members: Members) -> None:
         self._node = node
@@ -39,8 +40,9 @@ class Rollout:
 
     def unreachable(self, at: float) -> frozenset[str]:
         """See staged_documents.FirstNodes."""
-        silent = self._members.silent_since(at)
-        return frozenset(name for name in self._first_nodes if name in silent or name not in self._node.config.nodes)
+        silent_names = self._members.silent_since(at)
+        listed_nodes = self._node.config.nodes
+        return frozenset(name for name in self._first_nodes if name in silent_names or name not in listed_nodes)
 
     def missed(self, revision: int) -> frozenset[str]:
         """See staged_documents.FirstNodes."""
@@ -66,55 +68,60 @@ class Rollout:
             await self._node.wait_for_change(changes, delay)
 
     async def _check(self) -> bool:
-        """Queries this node with the published revision. Returns False if the check has to be repeated."""
+        """Tests this node's answers with DNS queries, if it is a first node and has published something new. Returns
+        False if the test failed and has to be repeated."""
         if self._node.place not in self._first_nodes:
             self._members.failure = ""
             return True
         members = self._members
         failure = str(self._node.failure or "")
-        before = (members.checked, members.table_checked, members.failure)
+        former_status = (members.checked, members.table_checked, members.failure)
         in_use = self._in_use
         if not failure and in_use != (members.checked, members.table_checked):
             try:
                 await query_self(self._node)
             except NotReady as error:
                 failure = str(error)
-            if not failure and self._in_use == in_use:
+            if not failure and self._in_use == in_use:  # nothing newer was published during the queries
                 members.checked, members.table_checked = in_use
         members.failure = failure
-        if before != (members.checked, members.table_checked, members.failure):
-            await self._node.notify_change(frozenset())
+        if former_status != (members.checked, members.table_checked, members.failure):
+            await self._node.notify_change(frozenset())  # sends the status
         return not failure
 
     async def _review_table(self) -> bool:
         """Uses the waiting line table as soon as the first nodes answer correctly with it. Returns False if it still
         waits."""
         node = self._node
-        waiting = node.line_tables.waiting
-        is_new = waiting != self._last_waiting_table
-        self._last_waiting_table = waiting
-        if waiting is None:
+        waiting_table = node.line_tables.waiting
+        is_new = waiting_table != self._last_waiting_table
+        self._last_waiting_table = waiting_table
+        if waiting_table is None:
             node.staged.note_table(None, is_new=is_new)
             return True
         if is_new:
-            self._skipped_for_table = self.unreachable(waiting.since) if node.must_wait else ()
+            self._skipped_for_table = self.unreachable(waiting_table.since) if node.must_wait else ()
             if self._skipped_for_table:
                 names = ", ".join(sorted(self._skipped_for_table))
                 log.warning(f"the line table does not wait for {names}: it was unreachable")
         reason = None
         if node.must_wait:
-            reason = why_table_waits(waiting.since, self._skipped_for_table, self._first_nodes, self._members.others())
+            reason = why_table_waits(
+                waiting_table.since, self._skipped_for_table, self._first_nodes, self._members.others()
+            )
         node.staged.note_table(reason, is_new=is_new)
-        return reason is None and await self._use(waiting)
+        if reason is not None:
+            return False
+        return await self._use(waiting_table)
 
-    async def _use(self, waiting: WaitingTable) -> bool:
-        """Uses the line table. Returns False after an error, to try again."""
+    async def _use(self, waiting_table: WaitingTable) -> bool:
+        """Publishes the waiting line table. Returns False after an error, so that the caller tries again."""
         tables = self._node.line_tables
         try:
             with tables.locked():
-                if tables.waiting == waiting:
-                    loaded = await tables.load(waiting.number)
-                    await publish_table(self._node, loaded, waiting.since)
+                if tables.waiting == waiting_table:
+                    loaded = await tables.load(waiting_table.number)
+                    await publish_table(self._node, loaded, waiting_table.since)
                     log.info(f"the line table is now {loaded.table.version}, as at the nodes that use it first")
         except TrunklineError as error:
             log.warning(f"the new line table cannot be used yet: {error}")
@@ -136,14 +143,16 @@ def choose_revision(
 ) -> WaitingRevision | Reason:
     """Returns the newest of the waiting revisions that this node may publish, or the reason why it may publish none.
 
-    All `first` nodes must answer correctly from the revision, except nodes that were unreachable when it was written.
-    If a node outside `first` has already published it, this node does so too, so that all nodes give the same answers.
+    A revision may be published when all `first` nodes answer correctly from it, except those that were unreachable when
+    it was written. It may also be published if a node outside `first` has published it, so that all nodes give the same
+    answers.
     """
     reachable = {member.name: member for member in others if member.reachable}
     followers = [member for name, member in reachable.items() if name not in first]
     for revision in reversed(waiting):
-        awaited = [reachable.get(name) for name in first if name not in revision.skipped]
-        is_checked = all(member and revision.includes(member.checked) for member in awaited)
+        awaited_members = [reachable.get(name) for name in first if name not in revision.skipped]
+        # An unreachable node is None here, and so has not checked the revision.
+        is_checked = all(member and revision.includes(member.checked) for member in awaited_members)
         if is_checked or any(revision.includes(member.published) for member in followers):
             return revision
     return _why_revision_waits(waiting[-1], first, reachable)
@@ -157,20 +166,21 @@ def why_table_waits(
     reachable = {member.name: member for member in others if member.reachable}
     if any(member.table_in_use == since for name, member in reachable.items() if name not in first):
         return None
-    checked = {name for name, member in reachable.items() if member.table_checked == since}
-    causes = _causes(first, {*skipped, *checked}, reachable)
+    checked_names = {name for name, member in reachable.items() if member.table_checked == since}
+    causes = _causes(first, {*skipped, *checked_names}, reachable)
     return Reason("table_waits", causes=causes) if causes else None
 
 
 def _why_revision_waits(newest: WaitingRevision, first: Collection[str], reachable: Mapping[str, Member]) -> Reason:
     """Why even the newest waiting revision may not be published."""
-    checked = {name for name, member in reachable.items() if newest.includes(member.checked)}
-    causes = _causes(first, newest.skipped | checked, reachable)
+    checked_names = {name for name, member in reachable.items() if newest.includes(member.checked)}
+    causes = _causes(first, newest.skipped | checked_names, reachable)
     return Reason("revision_waits", revision=newest.first, causes=causes)
 
 
 def _causes(first: Collection[str], settled: Collection[str], reachable: Mapping[str, Member]) -> tuple[Reason, ...]:
-    """Why each first node that is not `settled` is still awaited."""
+    """For each first node that is still awaited, the reason why. `settled` names the nodes that are not awaited,
+    because they have passed their check or are skipped."""
     causes = []
     for name in first:
         if name in settled:

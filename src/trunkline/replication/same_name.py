@@ -1,4 +1,5 @@
-"""Finds nodes that run with the same name, such as a virtual machine and its clone, and whether nodes can connect."""
+"""Finds nodes that run with the same name, such as a virtual machine and its clone. Also tells whether one node can
+connect to another."""
 
 from __future__ import annotations
 
@@ -23,8 +24,8 @@ MIN_OVERLAP = 12.0
 or a restart is shorter."""
 
 FORGET_AFTER = 60.0
-"""Seconds without a message after which a process counts as ended. This is long, because other nodes may relay only one
-process of a name at a time."""
+"""Seconds without a message after which a process counts as ended. This is long, because another node relays only one
+status for each name, so one of two namesakes may go unmentioned for a while."""
 
 CONNECT_TIMEOUT = 2.0
 """Seconds that a machine has to accept or refuse a connection."""
@@ -55,7 +56,7 @@ class RunningProcesses:
             periods[process] = _Period(min(first, at), max(last, at))
 
     def is_newest(self, name: str, process: str) -> bool:
-        """Whether this process appeared last of all processes with that name."""
+        """Whether this process sent its first message later than all other processes with that name."""
         periods = self._periods.get(name, {})
         return not process or all(period.first <= periods[process].first for period in periods.values())
 
@@ -65,8 +66,8 @@ class RunningProcesses:
 
     def concurrent(self, name: str, now: float) -> tuple[str, ...]:
         """The processes that have run under this name at the same time. Also forgets the processes that have ended."""
-        known = self._periods.get(name, {})
-        running = {process: period for process, period in known.items() if now - period.last < FORGET_AFTER}
+        periods = self._periods.get(name, {})
+        running = {process: period for process, period in periods.items() if now - period.last < FORGET_AFTER}
         self._periods[name] = running
         processes: set[str] = set()
         for first, second in combinations(running, 2):
@@ -76,8 +77,8 @@ class RunningProcesses:
 
 
 def can_connect(from_url: str, to_url: str) -> bool:
-    """Whether one node can connect to another. A loopback address is of use only on its own machine, and the same URL
-    cannot belong to two nodes."""
+    """Whether the node at `from_url` can reach another node at `to_url`. It cannot if the two URLs are equal, because
+    it would reach itself. Nor can it if only `to_url` is a loopback address, which then belongs to another machine."""
     if not to_url or to_url == from_url:
         return False
     return is_local(from_url) or not is_local(to_url)

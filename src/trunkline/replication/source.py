@@ -47,25 +47,27 @@ class DiffWrite:
 
 
 SentWrite = Annotated[Write | DiffWrite, Field(union_mode="left_to_right")]
-"""A write as nodes exchange it. A release without diffs refuses a DiffWrite, so it cannot misread one."""
+"""A write as nodes exchange it. A release that does not support diffs refuses a DiffWrite, so it cannot misread one."""
 
 
 @dataclass(frozen=True, slots=True)
 class Writes:
-    """The next writes after a revision. `forgotten` is True if the history no longer has them all. `tokens` are the
-    idempotency keys that were used since that revision, also by writes without effect."""
+    """The next writes after a revision."""
 
     writes: tuple[SentWrite, ...]
     forgotten: bool = False
+    """True if the source no longer has all the writes since that revision. The receiver then copies all documents."""
     tokens: tuple[UsedToken, ...] = ()
+    """The idempotency keys that were used since that revision, including the keys of writes that changed nothing."""
 
 
 @dataclass(frozen=True, slots=True)
 class WriteRequest:
     """The arguments of Store.write.
 
-    With `rechecked`, the node that makes the write checks it against its newest documents, which may be later than
-    revision `expected`. A node of an earlier release refuses the write in that case, and the sender derives it again.
+    With `rechecked`, the node that makes the write checks it against its newest documents, which may be newer than
+    revision `expected`. A node of an earlier release ignores `rechecked`: if its documents are newer, it refuses the
+    write, and the sender derives the write again.
     """
 
     edits: tuple[Edit, ...]
@@ -90,7 +92,8 @@ class DiffEdit:
 
 @dataclass(frozen=True, slots=True)
 class DiffRequest:
-    """A `request` whose edits are moved to `edits_with_diffs`. A release without diffs refuses it."""
+    """A WriteRequest in which some edits are diffs. `request` has no edits itself; all are in `edits_with_diffs`. A
+    release that does not support diffs refuses a DiffRequest."""
 
     request: WriteRequest
     edits_with_diffs: tuple[Edit | DiffEdit, ...]
@@ -109,8 +112,8 @@ class Source(Protocol):
     async def writes(self, after: Revision, digest: str) -> Writes:
         """The next writes after a revision; waits for some time if there are none yet.
 
-        `digest` identifies the write of that revision in the copy. Raises Conflict if the source has a different write
-        of that revision: the copy is then not a copy of this source.
+        `digest` identifies the write of that revision in the caller's copy. Raises Conflict if the source has a
+        different write of that revision, which means that the two histories have diverged.
         """
         ...
 

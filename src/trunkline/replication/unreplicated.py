@@ -26,15 +26,15 @@ PREFIX = "unreplicated-"
 SUFFIX = ".yaml"
 
 MAX_OWN_REVISIONS = 100
-"""Writes that a new primary may have made before its promotion, and that no other node has."""
+"""The most writes before a promotion that are searched for the last write that both nodes have; see `_unreplicated`."""
 
 ENTRY = "# revision "
-"""Begins the line of each write in the file."""
+"""The start of the comment line that describes one write in the file."""
 
 
 async def give_up_own_writes(store: ReplicatedStore, primary: RemoteNode) -> bool:
-    """Replaces the documents with the new primary's, if this node made writes after the promotion. These writes are
-    saved in a file. Returns False if the histories differ for another reason."""
+    """If this node has writes that the new primary lacks, saves them in a file and replaces all documents with the new
+    primary's. Returns whether it did so. False means that no promotion explains a difference between the histories."""
     for promotion in await primary.promotions():
         local_history = await _history_around(store, promotion)
         if local_history is None:
@@ -43,7 +43,7 @@ async def give_up_own_writes(store: ReplicatedStore, primary: RemoteNode) -> boo
         writes = await _unreplicated(store, primary, last_before, later_writes)
         if not writes:
             continue  # the promotion comes with the next writes
-        copy = await primary.copy()  # this comes before saving, because each failed attempt would leave a file
+        copy = await primary.copy()  # fetched before the file is saved; otherwise each failed fetch would leave a file
         await asyncio.to_thread(save_writes, store.local.path.parent, writes, primary.name)
         await store.local_copy.replace(copy)
         return True
@@ -55,31 +55,33 @@ async def _history_around(store: ReplicatedStore, promotion: Write) -> tuple[Wri
 
     Returns None if the store has the promotion too, or if its history does not go back that far.
     """
-    first = promotion.revision
-    if await store.revision() < first:
+    promoted_at = promotion.revision
+    if await store.revision() < promoted_at:
         newest = await store.history(limit=1)
         return (newest[0], ()) if newest else None
-    writes = await store.history(limit=2, before=first + 1)
-    if [write.revision for write in writes] != [first, first - 1]:
+    writes = await store.history(limit=2, before=promoted_at + 1)
+    if [write.revision for write in writes] != [promoted_at, promoted_at - 1]:
         return None
     at_promotion, last_before = writes
     if digest_of(at_promotion) == digest_of(promotion):
         return None
-    later_writes = await store.history(limit=await store.revision() - first + 1)
-    return last_before, later_writes[::-1]
+    later_count = await store.revision() - promoted_at + 1
+    newest_first = await store.history(limit=later_count)
+    return last_before, newest_first[::-1]
 
 
 async def _unreplicated(
     store: ReplicatedStore, primary: RemoteNode, last_before: Write, later_writes: Sequence[Write]
 ) -> Sequence[Write]:
-    """The `later_writes`, and the earlier writes that the new primary lacks too. Raises Conflict if there are too many.
+    """All writes that the new primary lacks, oldest first: the `later_writes`, and possibly writes before the
+    promotion. Raises Conflict if no common write is found within MAX_OWN_REVISIONS.
 
     The new primary may lack earlier writes if it was restored from a backup, and made writes before it was promoted.
     """
     unreplicated = deque(later_writes)
     write = last_before
     for _ in range(MAX_OWN_REVISIONS):
-        with suppress(Conflict):
+        with suppress(Conflict):  # the new primary has a different write of this revision
             await primary.require_write(write.revision, digest_of(write))
             return unreplicated
         unreplicated.appendleft(write)
@@ -91,7 +93,8 @@ async def _unreplicated(
 
 
 def save_writes(folder: Path, writes: Sequence[Write], primary: str) -> None:
-    """Saves the writes of operators in a new file in the folder. What nodes write by themselves is left out."""
+    """Saves the writes that operators made in a new file in the folder. Writes that nodes made by themselves are left
+    out."""
     operator_writes = [write for write in writes if any(map(_is_by_operator, write.changes))]
     if not operator_writes:
         log.info(f"taking over the configuration of {primary}: no write is lost")
@@ -122,17 +125,19 @@ def _comment_on(write: Write) -> str:
         suffix = "" if change.after else " deleted"
         objects.append(f"{change.kind} {change.key}{suffix}")
     at = datetime.fromtimestamp(write.at, UTC)
-    account = f"{at:%Y-%m-%d %H:%M:%S} UTC, {_one_line(write.by)}, {_one_line(write.why)}"
-    return f"{ENTRY}{write.revision}, {account}: {_one_line(', '.join(objects))}"
+    time_author_reason = f"{at:%Y-%m-%d %H:%M:%S} UTC, {_one_line(write.by)}, {_one_line(write.why)}"
+    return f"{ENTRY}{write.revision}, {time_author_reason}: {_one_line(', '.join(objects))}"
 
 
 def _document_lines(writes: Iterable[Write]) -> Iterator[str]:
     """The changed objects in YAML, each as the last write left it."""
     bodies_by_kind: dict[str, dict[str, Body]] = {kind: {} for kind in SECTION_OF}
-    changes = [change for write in writes for change in write.changes if change.kind in SECTION_OF]
+    changes = [change for write in writes for change in write.changes]
     for change in changes:
+        if change.kind not in SECTION_OF:
+            continue
         bodies = bodies_by_kind[change.kind]
-        bodies.pop(change.key, None)
+        bodies.pop(change.key, None)  # an object that is changed again moves to the end
         if change.after:
             bodies[change.key] = change.after
     for kind, bodies in bodies_by_kind.items():

@@ -49,7 +49,7 @@ async def _start(store: ReplicatedStore, settings: Settings) -> bool:
         from trunkline.replication.etcd_source import EtcdSource
         from trunkline.replication.etcd_url import EtcdUrl
 
-        await EtcdSource(EtcdUrl.parse(settings.store).log(), store).start()
+        await EtcdSource(EtcdUrl.parse(settings.store).write_log(), store).start()
         return True
     roles = NodeRoles(store, settings.place, settings.follow, partial(connect, settings))
     store.roles = roles
