@@ -6,7 +6,7 @@ TrunklineError
 ├── StillReferenced      a document cannot be deleted, because others refer to it
 ├── Conflict             the expected revision is not the current one
 ├── Unauthorized         the token is missing, unknown or expired
-├── Forbidden            the token's role does not allow this; names the role that does
+├── Forbidden            the token's role does not allow this; the message names a role that does
 ├── StoreUnreadable      the store cannot be opened or read
 │   ├── StoreInUse       another process uses it
 │   ├── StoreReplaced    another node's documents have replaced all documents: read them again
@@ -23,9 +23,9 @@ TrunklineError
 ├── BadRequest           (api) the HTTP request is malformed
 ├── Unreachable          (client) no server answers at that URL
 ├── NotTrunkline         (client) the server at that URL is not a trunkline node
-└── NotReady             the node does not answer queries yet; says what it waits for
+└── NotReady             the node does not answer queries yet; the message says what it waits for
 
-Each interface maps them once: `api/errors.py` to HTTP status codes, `cli/errors.py` to exit codes.
+Each interface translates them in one place: `api/errors.py` to HTTP status codes, `cli/errors.py` to exit codes.
 """
 
 from __future__ import annotations
@@ -43,9 +43,9 @@ if TYPE_CHECKING:  # a restarting node answers queries before it imports these
 
 @dataclass(frozen=True, slots=True)
 class ProblemTexts:
-    """A problem in English. Its reason is in another list of the response."""
+    """A problem as English texts. The response has the same problem as data, in a separate list of reasons."""
 
-    # Clients of earlier versions accept no further fields.
+    # Add no fields here: clients of earlier releases would refuse them.
     place: str
     field: str
     message: str
@@ -79,7 +79,8 @@ class Problem:
     @property
     def texts(self) -> ProblemTexts:
         """The problem as the API returns it."""
-        return ProblemTexts(self.place, self.field, *self.reason.parts)
+        message, remedy = self.reason.parts
+        return ProblemTexts(self.place, self.field, message, remedy)
 
     @classmethod
     def __get_pydantic_core_schema__(cls, source: Any, handler: GetCoreSchemaHandler) -> CoreSchema:
@@ -177,7 +178,8 @@ class LayerRefused(TrunklineError):
 class CannotProbe(TrunklineError):
     """This machine could not check a server. That says nothing about the server.
 
-    `cause` is one of `probes.local_cause` if the problem affects every check of this machine.
+    If the problem affects every check that this machine makes, `cause` is one of the codes in `probes.local_cause`.
+    Otherwise it is empty.
     """
 
     def __init__(self, message: str | Reason, cause: str = "") -> None:
@@ -186,11 +188,11 @@ class CannotProbe(TrunklineError):
 
 
 class AddressInUse(TrunklineError):
-    """The process cannot listen on that address and port: they are in use, or it lacks the permission."""
+    """The process cannot listen on an address and port, because they are in use or the process lacks the permission."""
 
 
 class NotInstalled(TrunklineError):
-    """A part that the command needs is not installed; names the command that installs it."""
+    """An optional part of trunkline that the command needs is not installed. The message says how to install it."""
 
 
 class PrivilegeError(TrunklineError):

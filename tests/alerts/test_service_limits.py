@@ -36,4 +36,4 @@ def test_the_limit_of_a_service(url: str, limit: TextLimit) -> None:
 def test_every_service_with_its_own_rule_exists_in_apprise() -> None:
     manager = NotificationManager()
     known = {manager[scheme].__name__.removeprefix("Notify") for scheme in manager.schemas()}  # type: ignore[no-untyped-call]
-    assert {*limits._LOWER, *limits._JOINED_SMS, *refusals._SUCCESS_VALUES, *markup.CHATS} <= known
+    assert {*limits._CORRECTED_LIMITS, *limits._JOINED_SMS, *refusals._SUCCESS_VALUES, *markup.CHATS} <= known

@@ -1,4 +1,7 @@
-"""One attempt to send a message through one channel, in its own thread. Test messages get a single attempt."""
+"""One attempt to send a message through one channel. Each attempt runs in its own thread.
+
+`delivery.py` repeats failed attempts for alerts. Test messages are sent from here, with a single attempt.
+"""
 
 from __future__ import annotations
 
@@ -16,16 +19,17 @@ from trunkline.runtime.optional_parts import ALERTS, has_alerts
 from trunkline.runtime.threads import in_daemon_thread
 
 TIMEOUT = 20.0
-"""Seconds for one attempt. A Lark message alone takes six, because Apprise respects its rate limit."""
+"""Seconds that one attempt may take. A message to Lark takes six seconds, because Apprise waits for its rate limit."""
 
 Send = Callable[[str, Write, bool | None], str | None]
-"""Takes the URL, the message and whether it is good news. Blocks, and returns the error as text, or None."""
+"""A blocking function that sends a message. Its arguments are the channel's URL, a function that writes the message,
+and whether the message is good news (None: neither good nor bad). It returns the error as text, or None on success."""
 
 
 def sender(destinations: Destinations) -> Send:
-    """Sends with Apprise, but only to permitted destinations.
+    """Returns a function that sends with Apprise, and connects only to these `destinations`.
 
-    Apprise is imported for the first message: most nodes never send one, and the import is slow.
+    Apprise is not imported until the first message is sent: most nodes never send one, and the import is slow.
     """
 
     def send(url: str, write: Write, is_good_news: bool | None) -> str | None:
@@ -44,40 +48,42 @@ send = sender(DEFAULT)
 
 
 def begin(send: Send, url: str, write: Write, is_good_news: bool | None) -> asyncio.Future[str | None]:
-    """Starts an attempt. The future has the error as text, or None."""
+    """Starts an attempt in a new thread. The result of the future is the error as text, or None on success."""
 
     def attempt() -> str | None:
         try:
             return send(url, write, is_good_news)
-        except Exception as error:  # its text may contain secrets of the URL
+        except Exception as error:  # only its class is reported, because its text may contain secrets of the URL
             return f"internal error: {type(error).__name__}"
 
     return in_daemon_thread(attempt)
 
 
 async def error_within(seconds: float, attempt: asyncio.Future[str | None]) -> str | None:
-    """The error of the attempt, which may be a timeout; None if the message was sent."""
+    """Waits at most `seconds` for an attempt. Returns its error, a text about the timeout, or None on success."""
     await asyncio.wait({attempt}, timeout=seconds)
     if not attempt.done():
         return f"no answer within {seconds:g} s"
-    if attempt.exception():
+    if attempt.exception():  # `begin` turns all errors of sending into text, so the thread itself must have failed
         return "no thread can be started"
     return attempt.result()
 
 
 async def send_test(group: ContactGroup, *, limit: float = TIMEOUT, send: Send = send) -> tuple[DeliveryResult, ...]:
-    """Sends a test message to each channel once. Returns the results in order, with 0 as the alert's number."""
+    """Sends a test message to each channel once, and waits at most `limit` seconds. Returns the results in the order of
+    the channels. A test is not in the alert log, so the alert number in the results is 0."""
     text = f"This is a test: alerts for the contact group {group.name} are sent to this channel."
 
-    def write(limit: TextLimit) -> Message:
-        return fitted("a test", limit, lambda fits: cut(text, fits))
+    def write(text_limit: TextLimit) -> Message:
+        return fitted("a test", text_limit, lambda fits: cut(text, fits))
 
     async def send_to(channel: Channel) -> DeliveryResult:
         url = url_of(channel)
         title = title_of(channel)
         if url is None:
-            return DeliveryResult(0, group.name, title, False, 0, missing_url(channel))
-        error = await error_within(limit, begin(send, url, write, None))
-        return DeliveryResult(0, group.name, title, error is None, 1, error or "sent")
+            return DeliveryResult(0, group.name, title, ok=False, tries=0, detail=missing_url(channel))
+        attempt = begin(send, url, write, is_good_news=None)
+        error = await error_within(limit, attempt)
+        return DeliveryResult(0, group.name, title, ok=error is None, tries=1, detail=error or "sent")
 
     return tuple(await asyncio.gather(*map(send_to, group.channels)))

@@ -22,12 +22,13 @@ FORMS = {
     "mailto": "mailto://USER:PASSWORD@HOST?from=ME&to=YOU, with every @ inside a value as %40",
     "json": "json://HOST:PORT/PATH, or jsons:// with TLS",
 }
-"""The form of the URL for common schemes."""
+"""For common schemes, an example URL that error messages show."""
 
 _SCHEME = re.compile(r"([A-Za-z][A-Za-z0-9+.-]{0,31})://")
 
 _SEMICOLON_IN_VALUE = re.compile(r";(?!&|$|[\w+-]+=)")
-"""Apprise ends a value at a semicolon, so it would ignore the second of two recipients."""
+"""A semicolon inside a value of a query. Apprise ends the value there, so in `to=a;b` it would ignore the recipient
+b."""
 
 
 def url_of(channel: Channel) -> str | None:
@@ -36,12 +37,13 @@ def url_of(channel: Channel) -> str | None:
 
 
 def missing_url(channel: Channel) -> str:
-    """Why a channel has no URL."""
+    """The error message for a channel for which `url_of` returns None."""
     return f"the environment variable {channel.url_env} is not set"
 
 
 def title_of(channel: Channel) -> str:
-    """The channel's name in logs: its title, its environment variable, or its scheme. The rest of the URL is secret."""
+    """The channel's name in logs: its title, the name of its environment variable, or else the scheme of its URL. The
+    rest of the URL is secret."""
     return channel.title or channel.url_env or scheme_of(channel.url) or "a channel without a title"
 
 
@@ -52,7 +54,7 @@ def scheme_of(url: str) -> str:
 
 
 def channel_problems(group: ContactGroup) -> list[Problem]:
-    """The channels of a group whose URL Apprise does not accept. URLs in environment variables are not checked.
+    """A problem for each channel whose URL Apprise does not accept. URLs in environment variables are not checked.
 
     This imports Apprise, which takes half a second the first time, so do not call it in the event loop's thread.
     """
@@ -75,19 +77,20 @@ def url_problem(url: str) -> Reason | None:
     from trunkline.alerts.send import plugin_of
 
     plugin = plugin_of(url)
-    if misread := misread_credentials(url, plugin):
-        return misread
+    if credentials_problem := misread_credentials(url, plugin):
+        return credentials_problem
     if plugin is None:
         return _refusal_reason(url)
-    query = url.partition("?")[2]
+    _, _, query = url.partition("?")
     if _SEMICOLON_IN_VALUE.search(query):
         return Reason("semicolon_in_query")
-    if getattr(plugin, "smtp_host", None) == "":
+    if getattr(plugin, "smtp_host", None) == "":  # Apprise accepts an e-mail URL without a server, but cannot send
         return _refusal_reason(url)
     return None
 
 
 def _refusal_reason(url: str) -> Reason:
+    """The likely reason why Apprise cannot use a URL, with a remedy if there is one."""
     from trunkline.alerts.send import known_schemes
 
     scheme = scheme_of(url)
@@ -97,9 +100,9 @@ def _refusal_reason(url: str) -> Reason:
     if not scheme:
         return Reason("scheme_missing")
     if scheme in known_schemes():
-        form = FORMS.get(scheme.removesuffix("s"), "")
+        form = FORMS.get(scheme.removesuffix("s"), "")  # a final s means TLS, as in jsons://
         remedy = Reason("write", name=form) if form else None
         return Reason("url_incomplete", scheme=scheme, remedy=remedy)
-    similar = get_close_matches(scheme, known_schemes(), n=1)
+    similar_schemes = get_close_matches(scheme, known_schemes(), n=1)
     reason = Reason("scheme_unknown", scheme=scheme)
-    return reason.with_remedy(Reason("did_you_mean", name=f"{similar[0]}://")) if similar else reason
+    return reason.with_remedy(Reason("did_you_mean", name=f"{similar_schemes[0]}://")) if similar_schemes else reason

@@ -40,7 +40,8 @@ NODE = "node"
 """The kind of the alerts that a node sends about itself."""
 
 NOT_URGENT = frozenset({"certificate_ends", "clocks_differ", "locations_cut_off"})
-"""The reasons of node problems that can wait until the morning."""
+"""The reason codes of node problems that can wait until the morning. Their alerts are warnings; all others are
+critical."""
 
 _temporary_numbers = count(-1, -1)
 """Temporary numbers for alerts that are not in the log yet. They are negative, unlike numbers in the log."""
@@ -48,18 +49,19 @@ _temporary_numbers = count(-1, -1)
 
 @dataclass(frozen=True)
 class Situation:
-    """The documents and the availability after the changes, and functions that are called in a thread.
+    """The state of the node after the changes, from which the texts of alerts are made.
 
-    incidents   what the console's Home shows
-    overloads   the addresses above their capacity
-    is_reached  whether a location on a line has a current, successful result for an address
+    The functions may be slow. They are called in a thread, and only if an alert needs them.
     """
 
     config: Config = field(default_factory=Config)
     availability: Availability = field(default_factory=Availability)
     incidents: Callable[[], Iterable[Incident]] = tuple
+    """Returns the incidents that the console's Home page shows."""
     overloads: Callable[[], Sequence[Load]] = tuple
+    """Returns the loads of the addresses that are above their capacity."""
     is_reached: Callable[[str, str], bool] = lambda address, line: True
+    """Whether a location on that line has a current, successful check result for that address."""
 
     @cached_property
     def overloaded(self) -> Sequence[Load]:
@@ -73,15 +75,17 @@ class Situation:
 
 
 def alerts_for(changes: Iterable[StatusChange], situation: Situation, gate: Gate, now: float) -> list[Alert]:
-    """The alerts for these changes, and for earlier changes that are now due.
+    """The alerts for these changes, and for earlier changes that the `gate` has delayed until now.
 
     An internal error in one alert does not prevent the others.
     """
-    ready = gate.ready(changes, situation.config, situation.availability, now)
-    events = {change.subject: change.event for change in ready}
-    users_of_pools = cache(partial(users_of, config=situation.config))  # many addresses of a pool may fail at once
+    ready_changes = gate.ready(changes, situation.config, situation.availability, now)
+    events = {change.subject: change.event for change in ready_changes}
+    # The "users" of pools are the access domains that refer to them. Cached, because many addresses of a pool may fail
+    # at once.
+    users_of_pools = cache(partial(users_of, config=situation.config))
     alerts = []
-    for change in ready:
+    for change in ready_changes:
         try:
             users = users_of_pools(pools_of(change.subject, situation.config))
             alerts.append(_alert(change, users, events, situation, gate))
@@ -91,7 +95,7 @@ def alerts_for(changes: Iterable[StatusChange], situation: Situation, gate: Gate
 
 
 def node_alert(event: Event, node: str, key: str, problem: Reason, config: Config, at: float) -> Alert:
-    """The alert about a problem of a node, or about its end."""
+    """The alert that a problem of a node has begun or ended."""
     severity = Severity.WARNING if problem.code in NOT_URGENT else Severity.CRITICAL
     groups = _subscribed_groups(node_recipients(event, config), event, severity, config)
     message = node_message(event, node, problem)
@@ -107,28 +111,29 @@ def _alert(change: StatusChange, users: Users, events: Events, situation: Situat
     event = change.event
     kind, key = change.subject
     impact = _impact(change, users, events, situation)
-    window = config.settings.alerts.flapping_seconds
-    is_critical = impact.without_server or (change.status.held and event in BAD)
+    flapping_window = config.settings.alerts.flapping_seconds
+    is_held_failure = change.status.held and event in BAD  # the brake keeps answers from reacting to it
+    is_critical = impact.without_server or is_held_failure
     severity = Severity.CRITICAL if is_critical else Severity.WARNING
-    decision = gate.decide(change, severity, window)
+    decision = gate.decide(change, severity, flapping_window)
     announces_flapping = decision.is_flapping and not decision.not_sent
-    message = alert_message(change, config, users, impact, window if announces_flapping else None)
-    candidates = () if decision.not_sent else recipients(event, users, config)
-    groups = _subscribed_groups(candidates, event, decision.severity, config)
+    message = alert_message(change, config, users, impact, flapping_window if announces_flapping else None)
+    recipient_groups = () if decision.not_sent else recipients(event, users, config)
+    groups = _subscribed_groups(recipient_groups, event, decision.severity, config)
     alert = Alert.of(next(_temporary_numbers), change.status.at, event, kind, key, message, groups, decision.severity)
     causes = _causing_addresses(change, events, config)
     return replace(alert, not_sent=decision.not_sent, follows=causes, is_flapping=decision.is_flapping)
 
 
 def _causing_addresses(change: StatusChange, events: Events, config: Config) -> tuple[str, ...]:
-    """The addresses of a pool that failed together with it, or recovered together with it."""
+    """For a pool: its addresses that failed at the same time as the pool did, or recovered at the same time."""
     is_problem = change.event in BAD
-    changed = [name for name in _members(change, config) if ("address", name) in events]
-    return tuple(name for name in changed if (events["address", name] in BAD) == is_problem)
+    changed_members = [name for name in _members(change, config) if ("address", name) in events]
+    return tuple(name for name in changed_members if (events["address", name] in BAD) == is_problem)
 
 
 def _members(change: StatusChange, config: Config) -> list[str]:
-    """The addresses of a pool; none for an address."""
+    """The names of the addresses in the pool that has changed; empty if the change is about an address."""
     kind, key = change.subject
     if kind != "pool" or key not in config.pools:
         return []
@@ -136,13 +141,14 @@ def _members(change: StatusChange, config: Config) -> list[str]:
 
 
 def _addresses(change: StatusChange, config: Config) -> list[str]:
-    """The addresses of a pool, or the address itself."""
+    """The names of the addresses that a change is about: the members of a pool, or the one changed address."""
     kind, key = change.subject
     return _members(change, config) if kind == "pool" else [key]
 
 
 def _impact(change: StatusChange, users: Users, events: Events, situation: Situation) -> Impact:
-    pools = situation.availability.pools
+    """What a change means for the clients of the access domains in `users`."""
+    pool_statuses = situation.availability.pools
     kind, _ = change.subject
     is_problem = change.event in BAD
     differed_by_line = change.before is not None and bool(change.before.lines)
@@ -152,50 +158,56 @@ def _impact(change: StatusChange, users: Users, events: Events, situation: Situa
         return Impact(unconfirmed_lines=_unconfirmed_lines(change, situation))
 
     def lacks_server(settings: SteeringSettings) -> bool:
-        """Whether no pool is available after this failure, or none was before this recovery."""
-        available = [ref.pool for ref in settings.pools if ref.pool in pools and pools[ref.pool].anywhere.available]
+        """For a failure: whether these settings have no available pool now. For a recovery: whether they had none until
+        now, that is, all their available pools have just recovered."""
+        pool_names = [ref.pool for ref in settings.pools if ref.pool in pool_statuses]
+        available_pools = [name for name in pool_names if pool_statuses[name].anywhere.available]
         if is_problem:
-            return not available
-        return bool(available) and all(events.get(("pool", name)) is Event.ADDR_POOL_AVAILABLE for name in available)
+            return not available_pools
+        pool_events = [events.get(("pool", name)) for name in available_pools]
+        return bool(pool_events) and all(event is Event.ADDR_POOL_AVAILABLE for event in pool_events)
 
-    without_server = sum(
+    domains_without_server = sum(
         domain_count for settings, domain_count in users.settings.items() if settings.enabled and lacks_server(settings)
     )
     if not is_problem:
-        return Impact(without_server, None, ())
+        return Impact(domains_without_server, None, ())
     addresses = _addresses(change, situation.config)
     effects = {situation.effects[name] for name in addresses if name in situation.effects}
     common_effect = effects.pop() if len(effects) == 1 else None
-    return Impact(without_server, common_effect, _overloads(users, situation))
+    return Impact(domains_without_server, common_effect, _overloads(users, situation))
 
 
 def _overloads(users: Users, situation: Situation) -> tuple[Reason, ...]:
     """The warnings for the addresses of these access domains that are above their capacity."""
     if not situation.overloaded:
         return ()
-    pools = {ref.pool for settings in users.settings for ref in settings.pools}
-    pools_of_address = situation.config.pools_of_address
-    related = (load for load in situation.overloaded if not pools.isdisjoint(pools_of_address.get(load.name, ())))
-    warnings = tuple(load.warning for load in related if load.warning)
-    return warnings[:MAX_LISTED_NAMES]
+    used_pools = {ref.pool for settings in users.settings for ref in settings.pools}
+    warnings = []
+    for load in situation.overloaded:
+        pools = situation.config.pools_of_address.get(load.name, ())
+        if load.warning and any(pool in used_pools for pool in pools):
+            warnings.append(load.warning)
+    return tuple(warnings[:MAX_LISTED_NAMES])
 
 
 def _unconfirmed_lines(change: StatusChange, situation: Situation) -> tuple[str, ...]:
-    """The lines for which the subject counts as up again only because their locations no longer decide."""
+    """The lines on which the subject counts as up again although no location on them has reached it. That happens when
+    the locations that saw it down stop counting, for example because they went silent."""
     if change.before is None:
         return ()
     addresses = _addresses(change, situation.config)
-    unconfirmed = []
+    unconfirmed_lines = []
     for code in main_lines(change.before.down_lines):
         lines = lines_in(code)
         is_down = change.status.status.on(chain(*lines)).health is Health.EXCEPTIONAL
         is_confirmed = any(situation.is_reached(address, line) for address in addresses for line in lines)
         if not (is_down or is_confirmed or code == DEFAULT):
-            unconfirmed.append(code)
-    return tuple(unconfirmed)
+            unconfirmed_lines.append(code)
+    return tuple(unconfirmed_lines)
 
 
 def _subscribed_groups(names: Sequence[str], event: Event, severity: Severity, config: Config) -> tuple[str, ...]:
-    """The groups that have a channel for such an alert."""
+    """The names of the groups among `names` that have a channel which wants this event with this severity."""
     groups = (config.contact_groups[name] for name in names if name in config.contact_groups)
     return tuple(group.name for group in groups if any(channel.wants(event, severity) for channel in group.channels))

@@ -26,7 +26,8 @@ RETRY_DELAYS = (5.0, 30.0, 120.0, 600.0)
 """Seconds between attempts. An alert is dropped if the last attempt fails too."""
 
 HEAD_START = 0.05
-"""Seconds between the starts of two attempts: many at once would slow down the event loop."""
+"""Seconds that a running attempt gets before the next may start. Many attempts at once would slow down the event
+loop."""
 
 MAX_WAITING = 500
 """Maximum number of alerts that wait for one URL. Above this, the oldest alert that is not critical is dropped. If all
@@ -36,8 +37,9 @@ are critical, the oldest is dropped."""
 class Delivery:
     """Accepts alerts at any time and sends them while it runs. `report` is awaited with each result.
 
-    `gaps` are the seconds between attempts, at least one value. Each attempt has its own thread, so that no channel can
-    block the event loop. Errors of `report` are only logged.
+    `gaps` are the seconds between attempts; there must be at least one. `limit` is the timeout of one attempt. Each
+    attempt has its own thread, so that no channel can block the event loop. If `report` raises an error, it is only
+    logged.
     """
 
     def __init__(
@@ -58,6 +60,7 @@ class Delivery:
         self._monotonic = monotonic
         self._pace = Pace()
         self._outboxes: dict[str, Outbox] = {}
+        """The outboxes by destination: the URL, or a text that names its environment variable if that is not set."""
         self._due = asyncio.Event()
         self._start_lock = asyncio.Lock()
 
@@ -85,23 +88,24 @@ class Delivery:
 
     async def _flush(self, destination: str, outbox: Outbox) -> None:
         """Sends all alerts for one channel, and then removes its outbox."""
-        failures = 0
+        failure_count = 0
         while not outbox.is_empty:
             if outbox.url and not outbox.attempt:
                 await self._keep_pace(outbox.url, outbox)
-            error, finished = await self._attempt(outbox)
-            failures = failures + 1 if error else 0
-            await self._report_all(finished, error)
+            error, finished_alerts = await self._attempt(outbox)
+            failure_count = failure_count + 1 if error else 0
+            await self._report_all(finished_alerts, error)
             await self._report_all(outbox.take_dropped(), f"more than {MAX_WAITING} alerts waited for this channel")
             if error and not outbox.is_empty:
-                retry = min(failures, len(self._retry_delays))
-                delay = self._retry_delays[retry - 1]
+                retry_number = min(failure_count, len(self._retry_delays))  # the last delay is used again and again
+                delay = self._retry_delays[retry_number - 1]
                 log.warning(f"alerts cannot be sent to {outbox.title}: {error}; next attempt in {delay:g} s")
                 await self._sleep(delay)
         del self._outboxes[destination]
 
     async def _keep_pace(self, url: str, outbox: Outbox) -> None:
-        """Returns when the channel may get a message. A critical alert that comes meanwhile shortens the pause."""
+        """Waits until `Pace` lets the channel get a message. A critical alert that arrives meanwhile shortens the
+        wait."""
         while pause := self._pace.pause(url, self._monotonic(), is_critical=outbox.has_critical):
             outbox.critical_added.clear()
             pause_over = asyncio.ensure_future(self._sleep(pause))
@@ -113,10 +117,11 @@ class Delivery:
                 critical_added.cancel()
 
     async def _attempt(self, outbox: Outbox) -> tuple[str | None, list[PendingAlert]]:
-        """Tries once to send everything that waits. Returns the error, and the alerts that are delivered or dropped.
+        """Tries once to send all waiting alerts. Returns the error, and the alerts that are finished: delivered, or
+        given up.
 
-        An attempt that takes too long is not repeated, because it may still succeed, and users would get the alert
-        twice. Waiting for it again counts as the next attempt.
+        An attempt that times out keeps running and may still succeed, so sending again could deliver the alert twice.
+        The next call therefore waits for the same attempt again, which counts as another try.
         """
         if outbox.url is None:
             return missing_url(outbox.channel), outbox.take_all()
@@ -125,18 +130,18 @@ class Delivery:
                 self._pace.count_message(outbox.url, self._monotonic())
                 outbox.attempt = self._begin(outbox.url, outbox.take_all())
                 await asyncio.wait({outbox.attempt.future}, timeout=HEAD_START)
-        future, sent = outbox.attempt
+        future, batch = outbox.attempt
         error = await error_within(self._timeout, future)
-        for pending in sent:
+        for pending in batch:
             pending.tries += 1
-        finished = [pending for pending in sent if error is None or pending.tries > len(self._retry_delays)]
-        to_retry = [pending for pending in sent if pending not in finished]
+        finished_alerts = [pending for pending in batch if error is None or pending.tries > len(self._retry_delays)]
+        to_retry = [pending for pending in batch if pending not in finished_alerts]
         if to_retry and not future.done():
             outbox.attempt = Attempt(future, to_retry)
         else:
             outbox.attempt = None
             outbox.put_back(to_retry)
-        return error, finished
+        return error, finished_alerts
 
     def _begin(self, url: str, batch: list[PendingAlert]) -> Attempt:
         """Starts to send these alerts in one message."""
@@ -159,19 +164,21 @@ class Delivery:
 
 @dataclass
 class PendingAlert:
-    """An alert for a URL. `receivers` maps each contact group that has this URL to the title of its channel."""
+    """An alert that waits to be sent to one URL."""
 
     alert: Alert
     receivers: dict[str, str] = field(default_factory=dict)
+    """For each contact group that has a channel with this URL, the title of that channel."""
     tries: int = 0
 
     @property
     def is_critical(self) -> bool:
-        """Whether it reports a critical problem. A recovery has the severity of its failure, but is not urgent."""
+        """Whether the alert reports a critical problem. A recovery is not urgent, although it has the severity of its
+        failure."""
         return self.alert.event in BAD and self.alert.severity is Severity.CRITICAL
 
     def outcomes(self, error: str | None) -> list[DeliveryResult]:
-        """The results, one for each group."""
+        """The result of the delivery, once for each contact group. `error` is None if the alert was sent."""
         number = self.alert.number
         tries = self.tries
         ok = error is None
@@ -181,7 +188,8 @@ class PendingAlert:
 
 
 class Attempt(NamedTuple):
-    """A message that is being sent, and the alerts in it. The future has the error as text, or None."""
+    """A message that is being sent, and the alerts in it. The future's result is the error as text, or None on
+    success."""
 
     future: asyncio.Future[str | None]
     alerts: list[PendingAlert]
@@ -197,6 +205,7 @@ class Outbox:
         self.attempt: Attempt | None = None
         self.critical_added = asyncio.Event()
         self._waiting: dict[int, PendingAlert] = {}
+        """The waiting alerts by their number, oldest first."""
         self._dropped: list[PendingAlert] = []
 
     def put(self, alert: Alert, group: str, title: str) -> None:
@@ -235,8 +244,8 @@ class Outbox:
 
     def _drop_excess(self) -> None:
         while len(self._waiting) > MAX_WAITING:
-            oldest = next(iter(self._waiting))
-            not_critical = (number for number, pending in self._waiting.items() if not pending.is_critical)
-            number_to_drop = next(not_critical, oldest)
+            oldest_number = next(iter(self._waiting))
+            uncritical_numbers = (number for number, pending in self._waiting.items() if not pending.is_critical)
+            number_to_drop = next(uncritical_numbers, oldest_number)
             self._dropped.append(self._waiting.pop(number_to_drop))
-            del self._dropped[:-MAX_WAITING]
+            del self._dropped[:-MAX_WAITING]  # this list is limited too; it keeps the newest entries

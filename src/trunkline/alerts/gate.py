@@ -1,5 +1,7 @@
 """Decides which changes of status are sent as alerts: none for planned work, and only some for a flapping server.
 
+The *subject* of a change is the address or pool whose status has changed.
+
 This module has no clock: times are arguments, in seconds since the epoch.
 """
 
@@ -24,22 +26,23 @@ _RECOVERIES = {"address": Event.ADDR_RESUME, "pool": Event.ADDR_POOL_AVAILABLE}
 
 @dataclass(frozen=True, slots=True)
 class Decision:
-    """How an alert is treated.
-
-    `not_sent` says why it is only logged. With `is_flapping`, later alerts are only logged until the subject is stable.
-    """
+    """How an alert is treated."""
 
     severity: Severity
     not_sent: Reason | None = None
+    """Why the alert is only logged; None if it is sent."""
     is_flapping: bool = False
+    """Whether the subject is flapping. Its later alerts are then only logged until it is stable."""
 
 
 @dataclass(slots=True)
 class _Sent:
-    """What was last sent about a subject. `severity` is the worst since its failure, or None after its recovery."""
+    """What the alerts that were sent have said about a subject."""
 
     severity: Severity | None = None
+    """The worst severity since the subject failed; None if it has recovered."""
     recovered: float = -math.inf
+    """The time of its last recovery."""
     is_flapping: bool = False
 
     def note(self, is_problem: bool, severity: Severity, at: float) -> Severity:
@@ -54,7 +57,7 @@ class _Sent:
 
 
 class _Delayed(NamedTuple):
-    """The last change of a subject, and when it is due unless another change follows."""
+    """The last change of a subject, and the time at which it becomes an alert unless another change comes first."""
 
     due: float
     change: StatusChange
@@ -63,14 +66,18 @@ class _Delayed(NamedTuple):
 class Gate:
     """Delays and suppresses alerts.
 
-    Pass all changes to `ready`, and each change that it returns to `decide`. Also call `ready` at the time `next_due`,
-    and after documents have changed unless the gate `is_empty`.
+    Pass all changes to `ready`, and pass each change that `ready` returns to `decide`. `ready` must also be called
+    without new changes: at the time `next_due`, and after documents have changed. The latter call is not needed while
+    `is_empty` is true.
     """
 
     def __init__(self) -> None:
         self._sent: dict[SubjectKey, _Sent] = {}
         self._degraded: dict[SubjectKey, _Delayed] = {}
+        """Changes that wait because the subject is degraded, or down on only some lines. It may soon be down
+        entirely."""
         self._flapping: dict[SubjectKey, _Delayed] = {}
+        """The last change of each flapping subject. It is sent when the subject has become stable."""
         self._short_failures: dict[SubjectKey, float] = {}
         """When each subject last recovered from a failure on some lines that was too short for an alert."""
 
@@ -81,42 +88,49 @@ class Gate:
 
     @property
     def next_due(self) -> float | None:
-        """When `ready` has more to return; None if nothing waits."""
-        waiting = [*self._degraded.values(), *self._flapping.values()]
-        return min((delayed.due for delayed in waiting), default=None)
+        """The time at which the next delayed change is due, so that `ready` returns it; None if no change is
+        delayed."""
+        delayed_changes = [*self._degraded.values(), *self._flapping.values()]
+        return min((delayed.due for delayed in delayed_changes), default=None)
 
     def ready(
         self, changes: Iterable[StatusChange], config: Config, availability: Availability, now: float
     ) -> list[StatusChange]:
         """The changes that become alerts now.
 
-        The monitors of a server do not notice a failure or recovery at the same time, so a server counts as degraded
-        only when all of them have had time to notice. Locations do not notice at the same time either, so the alert for
-        a server that is down for only some lines is delayed just as long.
+        The monitors of a server do not notice a failure or recovery at the same time, so the server looks degraded for
+        a moment. It is therefore reported as degraded only after all monitors have had time to notice. The same is true
+        of locations, so the alert for a server that is down on only some lines is delayed just as long.
         """
         self._forget_disabled(config)
-        ready = []
+        ready_changes = []
         for change in changes:
             kind, _ = change.subject
             if delayed := self._degraded.pop(change.subject, None):
+                # The delayed change was never reported, so the event is derived from the status before that change.
                 before = delayed.change.before
                 event = alert_event(kind, before, change.status)
-                if event is None:
-                    ready += self._short_failure(delayed.change, change, config.settings.alerts.flapping_seconds)
+                if event is None:  # the subject is back in that status
+                    ready_changes += self._short_failure(
+                        delayed.change, change, config.settings.alerts.flapping_seconds
+                    )
                     continue
                 change = replace(change, event=event, before=before)
-            if change.status.lines:
+            if change.status.lines:  # the status differs between lines
                 self._delay(change, now, config)
                 continue
-            degraded = is_degraded(kind, change.status)
-            if not (degraded and change.event in BAD):
-                ready.append(change)
-            if degraded:
-                healthy = replace(change.status, health=Health.OK)
-                self._delay(replace(change, event=Event.ADDR_ALERT, before=healthy), now, config)
-        subjects = {change.subject for change in ready}
-        due = [change for change in self._due(config, availability, now) if change.subject not in subjects]
-        return ready + due
+            is_now_degraded = is_degraded(kind, change.status)
+            is_degradation = is_now_degraded and change.event in BAD
+            if not is_degradation:
+                ready_changes.append(change)
+            if is_now_degraded:  # also after a partial recovery, which is reported first
+                healthy_status = replace(change.status, health=Health.OK)
+                self._delay(replace(change, event=Event.ADDR_ALERT, before=healthy_status), now, config)
+        ready_subjects = {change.subject for change in ready_changes}
+        due_changes = [
+            change for change in self._due(config, availability, now) if change.subject not in ready_subjects
+        ]
+        return ready_changes + due_changes
 
     def _delay(self, change: StatusChange, since: float, config: Config) -> None:
         """Holds a change back until all monitors have had time to notice it."""
@@ -124,10 +138,11 @@ class Gate:
         self._degraded[change.subject] = _Delayed(due, change)
 
     def _short_failure(self, failure: StatusChange, recovery: StatusChange, window: float) -> list[StatusChange]:
-        """The changes to report for a failure that ended while its alert waited.
+        """The changes to report for a failure that ended while its alert was delayed.
 
-        A failure on some lines has changed answers. The first such failure appears only in the event log. A second
-        failure within `window` seconds shows that the subject is flapping.
+        A subject that was only degraded is not reported. A failure on some lines matters more, because it has changed
+        answers. The first such failure appears only in the event log. A second one within `window` seconds shows that
+        the subject is flapping, and is reported. If `window` is 0, every such failure is reported.
         """
         if not failure.status.lines or failure.event not in BAD:
             return []
@@ -143,7 +158,8 @@ class Gate:
         return [replace(failure, status=status, recovery=recovery)]
 
     def _forget_disabled(self, config: Config) -> None:
-        """Forgets disabled and deleted subjects, because their statuses change without events."""
+        """Forgets subjects that are disabled or deleted. No event reports their recovery, so they would stay
+        forever."""
         for by_subject in (self._sent, self._degraded, self._flapping, self._short_failures):
             for subject in list(by_subject):
                 document = config.documents.get(subject)
@@ -153,14 +169,15 @@ class Gate:
     def _due(self, config: Config, availability: Availability, now: float) -> Iterator[StatusChange]:
         """The delayed changes that are due, one for each subject.
 
-        If a subject is both degraded and stable again, the degraded state is newer and wins. `planned` is determined
-        again, because a drain may have begun during the delay.
+        A subject can be due twice: it has stopped flapping, and its delay as a degraded subject is over. The degraded
+        state is then the newer one, and is used. `planned` is determined again, because a drain may have begun during
+        the delay.
         """
-        stable = _take_due(self._flapping, now)
-        degraded = _take_due(self._degraded, now)
-        for subject, change in (stable | degraded).items():
+        stable_changes = _take_due(self._flapping, now)
+        degraded_changes = _take_due(self._degraded, now)
+        for subject, change in (stable_changes | degraded_changes).items():
             status = replace(change.status, at=now, planned=in_maintenance(*subject, config, availability))
-            yield replace(change, status=status, is_stable=subject in stable)
+            yield replace(change, status=status, is_stable=subject in stable_changes)
 
     def decide(self, change: StatusChange, severity: Severity, window: float) -> Decision:
         """Decides whether a change is sent, and with which severity.
@@ -172,7 +189,7 @@ class Gate:
         at = change.status.at
         is_problem = change.event in BAD
         is_critical = severity is Severity.CRITICAL
-        if change.is_stable or not window:
+        if change.is_stable or not window:  # a window of 0 turns the detection of flapping off
             self._flapping.pop(change.subject, None)
             sent.is_flapping = False
             sent.recovered = -math.inf
@@ -184,62 +201,65 @@ class Gate:
         was_flapping = sent.is_flapping
         is_new_failure = is_problem and sent.severity is None and not _remains_degraded(change, sent.recovered)
         is_relapse = is_new_failure and at - sent.recovered < window
-        if is_relapse or change.recovery is not None:
+        if is_relapse or change.recovery is not None:  # `_short_failure` sets `recovery` for a flapping subject
             sent.is_flapping = True
         if sent.is_flapping:
             self._flapping[change.subject] = _Delayed(at + window, change.recovery or change)
-        is_worse = is_problem and is_critical and sent.severity is not Severity.CRITICAL
-        if was_flapping and not is_worse:
+        has_become_critical = is_problem and is_critical and sent.severity is not Severity.CRITICAL
+        if was_flapping and not has_become_critical:
             return Decision(severity, Reason("unsent_while_flapping"), is_flapping=True)
         recovered_at = -math.inf if change.is_planned else at  # the end of planned work does not count for flapping
-        worst = sent.note(is_problem, severity, recovered_at)
+        worst_severity = sent.note(is_problem, severity, recovered_at)
         if is_problem:
             return Decision(severity, is_flapping=sent.is_flapping)
-        return Decision(worst)
+        return Decision(worst_severity)
 
     def restore(
         self, alerts: Iterable[Alert], statuses: Mapping[SubjectKey, StatusRecord], since: float, config: Config
     ) -> None:
-        """Continues where an earlier process ended. What this process already knows is kept.
+        """Restores the state of the gate after a restart. Subjects that this process already knows are left as they
+        are.
 
-        `alerts` were logged after `since`, and are oldest first. `statuses` are what the earlier process recorded last.
+        `alerts` are the alerts that were logged after the time `since`, oldest first. `statuses` are the last statuses
+        that the earlier process recorded.
         """
         alerts_by_subject: dict[tuple[str, str], list[Alert]] = {}
         for alert in alerts:
             alerts_by_subject.setdefault((alert.kind, alert.key), []).append(alert)
         for subject, status in statuses.items():
             kind, _ = subject
-            logged = alerts_by_subject.get(subject, ())
+            logged_alerts = alerts_by_subject.get(subject, ())
             is_known = subject in self._sent or subject in self._degraded
             may_be_delayed = bool(status.lines) or is_degraded(kind, status)
-            if is_known or not (logged or may_be_delayed):
+            if is_known or not (logged_alerts or may_be_delayed):
                 continue
             sent = _Sent()
-            for alert in logged:
+            for alert in logged_alerts:
                 self._sent[subject] = sent
                 sent.is_flapping = alert.is_flapping
                 if not alert.not_sent:
                     sent.note(alert.event in BAD, alert.severity, alert.at)
-            healthy = replace(status, health=Health.OK, available=True, lines=())
-            problem = alert_event(kind, healthy, status)
-            last_alert_at = logged[-1].at if logged else since
+            healthy_status = replace(status, health=Health.OK, available=True, lines=())
+            problem_event = alert_event(kind, healthy_status, status)
+            last_alert_at = logged_alerts[-1].at if logged_alerts else since
             if sent.is_flapping:
-                change = StatusChange(problem or _RECOVERIES[kind], subject, status)
+                change = StatusChange(problem_event or _RECOVERIES[kind], subject, status)
                 self._flapping[subject] = _Delayed(last_alert_at + config.settings.alerts.flapping_seconds, change)
-            elif problem and may_be_delayed and not sent.severity and last_alert_at <= status.at:
-                self._delay(StatusChange(problem, subject, status, healthy), status.at, config)
+            elif problem_event and may_be_delayed and not sent.severity and last_alert_at <= status.at:
+                # The problem was still being delayed when the earlier process ended.
+                self._delay(StatusChange(problem_event, subject, status, healthy_status), status.at, config)
 
 
 def _take_due(waiting: dict[SubjectKey, _Delayed], now: float) -> dict[SubjectKey, StatusChange]:
     """Removes and returns the changes that are due."""
-    due = {subject: delayed.change for subject, delayed in waiting.items() if delayed.due <= now}
-    for subject in due:
+    due_changes = {subject: delayed.change for subject, delayed in waiting.items() if delayed.due <= now}
+    for subject in due_changes:
         del waiting[subject]
-    return due
+    return due_changes
 
 
 def _remains_degraded(change: StatusChange, recovered_at: float) -> bool:
-    """Whether the subject has been degraded ever since its recovery."""
+    """Whether the subject has been degraded ever since its recovery, so that this change is not a new failure."""
     kind, _ = change.subject
     return is_degraded(kind, change.status) and change.before is not None and change.before.at == recovered_at
 
@@ -248,8 +268,8 @@ def _detection_time(subject: SubjectKey, config: Config) -> float:
     """Seconds in which all monitors of an address, or of the addresses in a pool, notice a failure."""
     kind, key = subject
     is_pool = kind == "pool" and key in config.pools
-    names = [ref.address for ref in config.pools[key].addresses] if is_pool else [key]
-    addresses = (config.addresses[name] for name in names if name in config.addresses)
+    address_names = [ref.address for ref in config.pools[key].addresses] if is_pool else [key]
+    addresses = (config.addresses[name] for name in address_names if name in config.addresses)
     monitors = (config.monitors[ref.monitor] for address in addresses for ref in address.monitors)
     times = (detection_time(monitor.interval, monitor.timeout, monitor.evaluation_count) for monitor in monitors)
     return max(times, default=0.0)

@@ -1,6 +1,6 @@
-"""How much text each service accepts, counted as the service counts it.
+"""How much text each notification service accepts, in the unit that the service counts: characters or bytes.
 
-Apprise declares limits in characters. This module corrects the limits that are too high, or that count bytes.
+Apprise declares all limits in characters. This module corrects those that are too high, or that are really in bytes.
 """
 
 from __future__ import annotations
@@ -11,14 +11,16 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-if TYPE_CHECKING:  # it takes half a second to import
+if TYPE_CHECKING:  # Apprise takes half a second to import
     from apprise import NotifyBase
 
 Size = Callable[[str], int]
+"""A function that measures a text as a service does."""
 
 
 def characters(text: str) -> int:
-    """Characters above U+FFFF count as two, as in Telegram and LINE. This is on the safe side for other services."""
+    """The number of characters, where each above U+FFFF counts as two, as in Telegram and LINE. For other services this
+    can only overestimate."""
     return len(text) + sum(letter > "\uffff" for letter in text)
 
 
@@ -28,7 +30,7 @@ def utf8_bytes(text: str) -> int:
 
 
 def json_bytes(text: str) -> int:
-    """Bytes as ASCII-only JSON: a Chinese character takes six."""
+    """The number of bytes as a JSON string with only ASCII characters. A Chinese character takes six bytes."""
     return len(json.dumps(text))
 
 
@@ -41,7 +43,7 @@ _GSM_EXTENSION = frozenset("^{}\\[~]|€")
 
 
 def sms_size(text: str) -> int:
-    """The size of a text, where one SMS holds 160.
+    """The size of a text in an SMS, in units of which one SMS holds 160.
 
     If the text has a character outside the GSM alphabet, an SMS holds only 70 characters, so each counts 160/70.
     """
@@ -54,16 +56,16 @@ def sms_size(text: str) -> int:
 
 @dataclass(frozen=True, slots=True)
 class TextLimit:
-    """The limits of a service for title and body.
-
-    If `title` is 0, the service has no titles, and the title becomes the first line of the body. With `shared`, title
-    and body share the limit of the body.
-    """
+    """The limits of a service for title and body."""
 
     title: int
+    """The maximum length of the title. 0 means that the service has no titles, so the title becomes the first line of
+    the body."""
     body: int
+    """The maximum size of the body, as measured by `size`."""
     size: Size = characters
     shared: bool = False
+    """Whether the limit of the body applies to title and body together."""
 
     @property
     def joined(self) -> bool:
@@ -72,7 +74,8 @@ class TextLimit:
 
 
 ONE_SMS = 160
-"""A service without titles whose limit is this or less sends SMS."""
+"""The characters in one SMS. A service is taken to send SMS if it has no titles and its limit is no higher than
+this."""
 
 _JOINED_SMS: Mapping[str, int] = {
     "ClickSend": 1224,
@@ -82,9 +85,10 @@ _JOINED_SMS: Mapping[str, int] = {
     "Twilio": 1600,
     "Vonage": 1600,
 }
-"""SMS services that split a longer text, which the phone joins again. The value is the maximum length of the text."""
+"""SMS services that send a longer text as several SMS, which the phone joins again. The keys are Apprise's class names,
+and the values the maximum length of the text."""
 
-_LOWER: Mapping[str, tuple[int, Size]] = {
+_CORRECTED_LIMITS: Mapping[str, tuple[int, Size]] = {
     "Bark": (3_000, utf8_bytes),
     "DingTalk": (19_000, json_bytes),
     "Feishu": (18_000, utf8_bytes),
@@ -100,23 +104,24 @@ _LOWER: Mapping[str, tuple[int, Size]] = {
     "WeComBot": (2_048, utf8_bytes),
     "WebexTeams": (7_439, utf8_bytes),
 }
-"""By Apprise's class name: services that accept less than Apprise declares, or that count bytes."""
+"""The real limit and its unit, for services that accept less than Apprise declares or that count bytes. The keys are
+Apprise's class names."""
 
 
 def limit_of(plugin: NotifyBase) -> TextLimit:
-    """The limit of the service behind this URL.
+    """The limit of the service that an Apprise plugin sends to.
 
-    `?overflow=` in the URL asks Apprise to truncate or split long texts. Then the limit that Apprise declares applies,
-    such as one SMS. The text is written to fit that limit, so Apprise never has to split it.
+    If the URL has `?overflow=truncate` or `?overflow=split`, an SMS service gets the limit that Apprise declares, which
+    is one SMS. The text is then written to fit that limit, so Apprise never has to truncate or split it.
     """
     name = type(plugin).__name__.removeprefix("Notify")
-    title = max(0, plugin.title_maxlen or 0)
-    body = plugin.body_maxlen
-    if not title and body <= ONE_SMS:
-        uses_declared_limit = plugin.overflow_mode.value != "upstream"
-        max_length = body if uses_declared_limit else _JOINED_SMS.get(name, body)
-        return TextLimit(0, max_length, sms_size)
+    title_limit = max(0, plugin.title_maxlen or 0)
+    body_limit = plugin.body_maxlen
+    if not title_limit and body_limit <= ONE_SMS:
+        uses_declared_limit = plugin.overflow_mode.value != "upstream"  # "upstream" is Apprise's default
+        max_length = body_limit if uses_declared_limit else _JOINED_SMS.get(name, body_limit)
+        return TextLimit(title=0, body=max_length, size=sms_size)
     if plugin.resolve_format("text").value != "text":
-        body -= body // 8  # Markdown and HTML need more than the text that they are made of
-    max_body, size = _LOWER.get(name, (body, characters))
-    return TextLimit(title, min(body, max_body), size, plugin.overflow_amalgamate_title)
+        body_limit -= body_limit // 8  # leaves room for the markup that Apprise adds to make Markdown or HTML
+    corrected_limit, size = _CORRECTED_LIMITS.get(name, (body_limit, characters))
+    return TextLimit(title_limit, min(body_limit, corrected_limit), size, shared=plugin.overflow_amalgamate_title)

@@ -1,4 +1,4 @@
-"""Keeps the text of an alert from becoming markup, because alerts quote users and monitored servers.
+"""Keeps chat services from reading the text of an alert as markup. Alerts quote text from users and monitored servers.
 
 Chat services read mentions and links even in plain messages, such as `<at user_id="all">` in Feishu or `@everyone` in
 Discord. Many have no way to escape them, so the characters are replaced with ones that look alike.
@@ -44,7 +44,8 @@ CHATS = frozenset(
 """The chat services, by Apprise's class name."""
 
 _LOOK_ALIKES = {"<": "＜", "@": "＠", "](": "]（"}
-"""The start of a tag, of a mention, and of the target of a link in Markdown. The length stays the same."""
+"""Replacements for what starts a tag, a mention, and the target of a Markdown link. Each has as many characters as the
+text that it replaces."""
 
 
 def as_plain_text(service: str, text: str) -> str:

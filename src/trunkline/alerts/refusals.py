@@ -36,23 +36,25 @@ _SUCCESS_VALUES: Mapping[str, Mapping[str, Container[str]]] = {
 }
 """For each of Apprise's class names: paths in the response, with the values that mean success.
 
-A * in a path stands for each entry of a list. A path that the response does not have is ignored.
+A * in a path stands for each entry of a list. A path that the response does not have is ignored. If no values are
+listed, any value at the path is an error.
 """
 
 _CODE_PATHS = ("errcode", "error_code", "code", "StatusCode", "error.code", "error", "errors.*", "retcode", "status")
-"""The paths at which services put the reason for a rejection that Apprise has noticed."""
+"""Common paths of the error code in a response. They are searched only after Apprise has reported a failure."""
 
 _NOT_ERROR_CODES = ("0", "200", "ok", "success", "none", "false", "true")
 
 _CODE = re.compile(r"[A-Za-z0-9][A-Za-z0-9_.:-]{0,39}")
-"""A short code. Nothing else of a response is shown, because a sentence might repeat secrets."""
+"""A short error code. Error messages show nothing else of a response, because a whole sentence might contain
+secrets."""
 
 _MIN_SECRET_LENGTH = 8
 """A code of at least this length that also occurs in the URL may be a secret."""
 
 
 def refusal_of(service: str, responses: Iterable[requests.Response], url: str) -> str | None:
-    """Why the service rejected a message that Apprise considers sent; None if it did not."""
+    """For a message that Apprise reports as sent: why the service rejected it after all, or None if it was accepted."""
     for body in _bodies(responses):
         for path, success_values in _SUCCESS_VALUES.get(service, {}).items():
             for value in _values(body, path.split(".")):
@@ -62,11 +64,11 @@ def refusal_of(service: str, responses: Iterable[requests.Response], url: str) -
 
 
 def reason_of(service: str, responses: Iterable[requests.Response], url: str) -> str | None:
-    """Why the service rejected a message that Apprise considers rejected; None if no response has a reason."""
-    received = list(responses)
-    if refusal := refusal_of(service, received, url):
+    """For a message that Apprise reports as failed: why the service rejected it, or None if no response says why."""
+    all_responses = list(responses)
+    if refusal := refusal_of(service, all_responses, url):
         return refusal
-    for body in _bodies(received):
+    for body in _bodies(all_responses):
         for path in _CODE_PATHS:
             for value in _values(body, path.split(".")):
                 if str(value).lower() not in _NOT_ERROR_CODES:
@@ -75,6 +77,7 @@ def reason_of(service: str, responses: Iterable[requests.Response], url: str) ->
 
 
 def _refused(code: Any, url: str) -> str:
+    """The error message for a rejection. It quotes the service's code only if that cannot be a secret."""
     text = str(code)
     is_number_or_text = isinstance(code, int | str) and not isinstance(code, bool)
     may_be_secret = len(text) >= _MIN_SECRET_LENGTH and text in url
@@ -84,7 +87,8 @@ def _refused(code: Any, url: str) -> str:
 
 
 def _bodies(responses: Iterable[requests.Response]) -> Iterator[Any]:
-    """The parsed bodies: JSON, or a single word that names an error, as Slack's webhooks return it."""
+    """The body of each response as parsed JSON. A body that is a single word, as Slack's webhooks return for errors,
+    becomes `{"error": word}`. Any other body becomes None."""
     for response in responses:
         try:
             yield response.json()
@@ -94,7 +98,7 @@ def _bodies(responses: Iterable[requests.Response]) -> Iterator[Any]:
 
 
 def _values(body: Any, path: list[str]) -> Iterator[Any]:
-    """All values at that path."""
+    """All values at a path in a JSON body. The path is a list of keys, in which * stands for each entry of a list."""
     if not path:
         yield body
     elif path[0] == "*" and isinstance(body, list):

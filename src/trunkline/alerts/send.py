@@ -38,7 +38,7 @@ _ASSET = AppriseAsset(
     app_url="",
     storage_mode="memory",
     async_mode=False,
-    service_timeout=0,  # otherwise it uses a thread pool, which the process waits for at its exit
+    service_timeout=0,  # with a timeout Apprise uses a thread pool, and the process would wait for that pool at exit
 )
 
 _AUDIT_EVENTS = ("socket.connect", "socket.sendto")
@@ -46,15 +46,16 @@ _DESTINATIONS: ContextVar[Destinations | None] = ContextVar("destinations", defa
 
 
 def error_of(url: str, write: Write, is_good_news: bool | None) -> str | None:
-    """Sends what `write` returns for this service. Returns None, or the error, which has no part of the URL.
+    """Sends a message, which `write` composes within the limit of the service. Returns None on success, and otherwise
+    an error message that contains no part of the URL.
 
-    Some channels show whether a message `is_good_news`; None is neither good nor bad.
+    Some services show by an icon or colour whether a message `is_good_news`. None means neither good nor bad.
     """
     plugin = plugin_of(url)
     if plugin is None:
         return "Apprise does not understand the URL"
-    if misread := misread_credentials(url, plugin):  # URLs in environment variables are checked only here
-        return str(misread)
+    if credentials_problem := misread_credentials(url, plugin):  # URLs in environment variables are checked only here
+        return str(credentials_problem)
     service = type(plugin).__name__.removeprefix("Notify")
     message = _plain_message(service, write, limit_of(plugin))
     channel = Apprise(plugin, asset=_ASSET)
@@ -74,10 +75,11 @@ def error_of(url: str, write: Write, is_good_news: bool | None) -> str | None:
 
 
 def _plain_message(service: str, write: Write, limit: TextLimit) -> Message:
-    """The message without markup. It is measured in that form, which can have more bytes."""
-    plain = partial(as_plain_text, service)
-    message = write(replace(limit, size=lambda text: limit.size(plain(text))))
-    return Message(plain(message.title), plain(message.body))
+    """Composes the message, and replaces the characters that the service would read as markup. The limit is applied to
+    the text after the replacement, which can have more bytes."""
+    make_plain = partial(as_plain_text, service)
+    message = write(replace(limit, size=lambda text: limit.size(make_plain(text))))
+    return Message(make_plain(message.title), make_plain(message.body))
 
 
 def plugin_of(url: str) -> NotifyBase | None:
@@ -124,6 +126,7 @@ def _send_and_capture(
     return response
 
 
+# Importing this module installs both ways of capturing: a handler for Apprise's log, and a wrapper in `requests`.
 logger.handlers = [_LogCapture(logging.DEBUG)]
 logger.propagate = False
 logger.setLevel(logging.DEBUG)
@@ -163,20 +166,22 @@ _ERROR_TEXTS: tuple[tuple[type[BaseException], str], ...] = (
 
 
 def _causes(error: BaseException) -> Iterator[BaseException]:
-    """The error and its causes, beginning with the innermost cause, because libraries wrap errors in vaguer ones."""
+    """The error and its causes. The innermost cause comes first, because libraries wrap precise errors in vague
+    ones."""
     chain: list[BaseException] = []
     while error not in chain:
         chain.append(error)
-        error = error.__cause__ or error.__context__ or error
+        error = error.__cause__ or error.__context__ or error  # an error without a cause ends the loop
     return reversed(chain)
 
 
 @contextmanager
 def guarding(destinations: Destinations) -> Iterator[None]:
-    """Connections that this thread opens to other destinations raise DestinationDenied.
+    """Within this context, the current thread may connect only to `destinations`. Other connections raise
+    DestinationDenied.
 
-    Apprise uses many libraries, and web servers can redirect to any address. So the address is checked where all of
-    them connect: in the audit event that Python raises for each socket.
+    Apprise uses many libraries, and web servers can redirect to any address. So the address is checked at the one place
+    that all connections pass: the audit event that Python raises when a socket connects or sends.
     """
     token = _DESTINATIONS.set(destinations)
     try:
@@ -192,14 +197,14 @@ def _check_destination(event: str, arguments: tuple[Any, ...]) -> None:
     if destinations is None:
         return
     connection, target = arguments
-    if isinstance(target, tuple):
+    if isinstance(target, tuple):  # (host, port, ...), as opposed to the path of a Unix socket
         for address in _addresses(connection, str(target[0])):
             if network := destinations.network_that_denies(address):
                 raise DestinationDenied(f"connections to {network} are denied")
 
 
 def _addresses(connection: socket.socket, host: str) -> Iterator[str]:
-    """The IP addresses of a host. Nearly all libraries resolve names themselves, and connect to an address."""
+    """The IP addresses of a host. `host` is usually an address already, because most libraries resolve names first."""
     with suppress(ValueError):
         yield str(ip_address(host))
         return

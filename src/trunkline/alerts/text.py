@@ -1,4 +1,7 @@
-"""An alert, and its text within the limit of a service. The most important part comes first; omissions are noted."""
+"""Alerts, and how their text is fitted into the limit of a service.
+
+The most important part comes first, and the text says what is left out.
+"""
 
 from __future__ import annotations
 
@@ -28,27 +31,31 @@ _WITH_LINE_NAMES = Language(ENGLISH.templates, {**ENGLISH.shown, "line": _line_n
 
 @dataclass(frozen=True, slots=True)
 class Alert:
-    """A change of status or a problem, to be sent to the contact groups `groups`. `at` is in seconds since the epoch.
+    """A change of status or a problem of a node, to be sent to contact groups.
 
-    `number` is its number in the alert log. `kind` and `key` name what changed, such as pool Mobile.
-    `reasons` has title and body as data; it is None in entries that earlier releases logged. See LoggedAlert for
-    `severity`, `not_sent` and `follows`, and AlertSettings for `console_url` and `zone`. With `is_flapping`, another
-    alert follows when the status is stable.
+    See LoggedAlert for `severity`, `not_sent` and `follows`, and AlertSettings for `console_url` and the time `zone`.
     """
 
     number: int
+    """The alert's number in the alert log."""
     at: float
+    """Seconds since the epoch."""
     event: Event
     kind: str
+    """The kind of what has changed, such as `pool`."""
     key: str
+    """The name of what has changed."""
     title: str
     body: str
     groups: tuple[str, ...]
+    """The names of the contact groups that get the alert."""
     reasons: AlertReasons | None = None
+    """Title and body as data, for translation. None in log entries of earlier releases."""
     severity: Severity = Severity.WARNING
     not_sent: Reason | None = None
     follows: tuple[str, ...] = ()
     is_flapping: bool = False
+    """Whether the subject is flapping. Another alert then follows when its status is stable."""
     console_url: str = ""
     zone: ZoneInfo | None = None
 
@@ -71,15 +78,15 @@ class Alert:
 
     def in_zone(self, zone: ZoneInfo | None) -> Self:
         """The alert with all its times in that time zone; None is the node's time zone."""
-        local = Language(ENGLISH.templates, {**_WITH_LINE_NAMES.shown, "at": partial(_local_time, zone)})
-        return replace(self, zone=zone, body=local(self.reasons.body) if self.reasons else self.body)
+        language = Language(ENGLISH.templates, {**_WITH_LINE_NAMES.shown, "at": partial(_local_time, zone)})
+        return replace(self, zone=zone, body=language(self.reasons.body) if self.reasons else self.body)
 
 
 MAX_TITLE = 240
 """Maximum number of characters of a title, and of an alert's line in a list, even if the service accepts more."""
 
 MIN_BODY = 24
-"""Characters that a body must have room for; otherwise only the title is sent."""
+"""If there is no room for this many characters of body, only the title is sent."""
 
 _RANK = {
     Event.ADDR_POOL_UNAVAILABLE: 0,
@@ -89,26 +96,29 @@ _RANK = {
     Event.NODE_RECOVERED: 2,
     Event.ADDR_RESUME: 3,
 }
+"""The order of alerts in one message: lower ranks come first."""
 _OUTDATED_RANK = 4
+"""The rank of an alert that is followed by a newer alert about the same subject."""
 _NODE_EVENTS = frozenset({Event.NODE_PROBLEM, Event.NODE_RECOVERED})
 """A node may have several problems at once, so an alert with one of these events does not outdate an earlier alert."""
 
 PREFIX_LENGTH = len("trunkline: ")
 
 TITLE_END_LENGTH = 22
-"""Maximum number of characters that a shortened title keeps of its end."""
+"""A title that is too long loses its middle. It keeps at most this many characters of its end."""
 
 Write = Callable[[TextLimit], Message]
-"""Writes the message for a service with that text limit."""
+"""A function that composes a message to fit the text limit of a service."""
 
 Fits = Callable[[str], bool]
-"""Whether a text is within the limit."""
+"""A function that tells whether a text is within a limit."""
 
 
 def message_of_all(alerts: Sequence[Alert], limit: TextLimit) -> Message:
-    """One alert in full; several in full if they fit, otherwise their titles.
+    """One message for one or more alerts. Several alerts appear in full if they fit, and otherwise only as titles.
 
-    The word trunkline is always included: chat robots may require a keyword.
+    The alert of a pool is left out if the message has the alert of an address that caused it. The word trunkline is
+    always included, because chat robots may be set to accept only messages with a keyword.
     """
     address_alerts = {(alert.key, alert.at) for alert in alerts if alert.kind == "address"}
 
@@ -121,26 +131,28 @@ def message_of_all(alerts: Sequence[Alert], limit: TextLimit) -> Message:
         alert = alerts[0]
         reason, *details = alert.body.split("\n")
         full_text = f"{alert.body}\n{_severity_and_time(alert)}"
-        lines = [reason, _severity_and_time(alert), *details]
+        lines = [reason, _severity_and_time(alert), *details]  # by importance, in case the last lines must be cut
         return fitted(alert.title, limit, lambda fits: _fit_lines(full_text, lines, fits), footer)
     title = f"{alerts[0].title} (+{len(alerts) - 1} more)"
     return fitted(title, limit, lambda fits: _fit_alerts(alerts, fits), footer)
 
 
 def _footer(alerts: Sequence[Alert]) -> str:
-    """The link to the address or pool, or else to Home. Without a console, problems point to the manual."""
-    first = alerts[0]
-    if not first.console_url:
+    """The last line of a message: a link to the console's page of the address or pool, or else to its Home page. If no
+    console URL is set, a message about a problem points to the manual instead."""
+    first_alert = alerts[0]
+    if not first_alert.console_url:
         has_problem = any(alert.event in BAD for alert in alerts)
         return "\nWhat to do: see docs/troubleshooting.md" if has_problem else ""
-    section = {"address": "addresses", "pool": "pools"}.get(first.kind)
+    section = {"address": "addresses", "pool": "pools"}.get(first_alert.kind)
     if section and len(alerts) == 1:
-        return f"\n{first.console_url}/{section}/{quote(first.key, safe='')}"
-    return f"\n{first.console_url}/"
+        return f"\n{first_alert.console_url}/{section}/{quote(first_alert.key, safe='')}"
+    return f"\n{first_alert.console_url}/"
 
 
 def fitted(title: str, limit: TextLimit, write: Callable[[Fits], str], footer: str = "") -> Message:
-    """A message within the limit. `write` returns a body that fits, and `footer` is added if there is room.
+    """A message within the limit. `write` gets a function that tells whether a body fits, and returns such a body.
+    `footer` is added if there is room.
 
     If there is hardly any room, the title is sent as the body.
     """
@@ -155,9 +167,10 @@ def fitted(title: str, limit: TextLimit, write: Callable[[Fits], str], footer: s
     def fits(body: str) -> bool:
         return limit.size(heading + body) <= limit.body
 
-    body = write(fits) if fits("m" * MIN_BODY) else ""
+    has_room_for_body = fits("m" * MIN_BODY)
+    body = write(fits) if has_room_for_body else ""
     if not body:
-        return Message("", title)
+        return Message(title="", body=title)
     if fits(body + footer):
         body += footer
     return Message(title, body)
@@ -178,38 +191,40 @@ def cut(text: str, fits: Fits) -> str:
 def _fit_lines(full_text: str, lines: Sequence[str], fits: Fits) -> str:
     """The whole text if it fits; otherwise the first lines that do, and how many more there are."""
 
-    def first_lines(number: int) -> str:
-        left_out = len(lines) - number
+    def first_lines(line_count: int) -> str:
+        left_out = len(lines) - line_count
         noun = "lines" if left_out > 1 else "line"
-        return "\n".join([*lines[:number], f"({left_out} more {noun})"])
+        return "\n".join([*lines[:line_count], f"({left_out} more {noun})"])
 
     if fits(full_text):
         return full_text
-    number = _largest_fitting(len(lines) - 1, lambda number: fits(first_lines(number)))
-    return first_lines(number) if number else cut("\n".join(lines), fits)
+    line_count = _largest_fitting(len(lines) - 1, lambda line_count: fits(first_lines(line_count)))
+    return first_lines(line_count) if line_count else cut("\n".join(lines), fits)
 
 
 def _fit_alerts(alerts: Sequence[Alert], fits: Fits) -> str:
-    """All alerts in full, or a line for each that fits; only the first title if there is little room."""
+    """The body for several alerts: all of them in full if that fits, otherwise one line each for as many as fit. If not
+    even one line fits, it is the title of the first alert."""
 
-    def first_lines(number: int) -> str:
-        return "\n".join([*lines[:number], f"and {len(lines) - number} more in the alert log"])
+    def first_lines(line_count: int) -> str:
+        return "\n".join([*lines[:line_count], f"and {len(lines) - line_count} more in the alert log"])
 
     lines = [_without_middle(f"{_severity_and_time(alert)} {alert.title}", _fits_title) for alert in alerts]
-    full = "\n\n".join(f"{alert.title}\n{alert.body}\n{_severity_and_time(alert)}" for alert in alerts)
-    for text in (full, "\n".join(lines)):
+    full_text = "\n\n".join(f"{alert.title}\n{alert.body}\n{_severity_and_time(alert)}" for alert in alerts)
+    for text in (full_text, "\n".join(lines)):
         if fits(text):
             return text
-    number = _largest_fitting(len(lines) - 1, lambda number: fits(first_lines(number)))
-    return first_lines(number) if number else _without_middle(alerts[0].title, fits)
+    line_count = _largest_fitting(len(lines) - 1, lambda line_count: fits(first_lines(line_count)))
+    return first_lines(line_count) if line_count else _without_middle(alerts[0].title, fits)
 
 
 def _by_importance(alerts: Sequence[Alert]) -> list[Alert]:
-    """Sorts alerts: critical problems, other problems, recoveries, and last the alerts that a later one outdates."""
-    last = {(alert.kind, alert.key): alert for alert in alerts}
+    """Sorts alerts: critical problems, other problems, recoveries, and at the end the alerts that are outdated by a
+    later alert about the same subject."""
+    last_by_subject = {(alert.kind, alert.key): alert for alert in alerts}
 
     def rank(alert: Alert) -> tuple[int, int]:
-        is_outdated = alert is not last[alert.kind, alert.key] and alert.event not in _NODE_EVENTS
+        is_outdated = alert is not last_by_subject[alert.kind, alert.key] and alert.event not in _NODE_EVENTS
         if is_outdated:
             return 1, _OUTDATED_RANK
         is_urgent = alert.event in BAD and alert.severity is Severity.CRITICAL
@@ -224,7 +239,8 @@ def _fits_title(text: str) -> bool:
 
 
 def _without_middle(title: str, fits: Fits) -> str:
-    """A title that is too long keeps its end, which says what happened: "... is no longer available".
+    """Shortens a title that does not fit by cutting out its middle. The end is kept, because it says what happened:
+    "... is no longer available".
 
     If wide characters leave little room, less of the end is kept, so that the prefix "trunkline: " stays.
     """
@@ -243,6 +259,7 @@ def _without_middle(title: str, fits: Fits) -> str:
 
 def _largest_fitting(limit: int, fits: Callable[[int], bool]) -> int:
     """The greatest number up to `limit` that fits; 0 if none does. Assumes that all smaller numbers fit too."""
+    # A binary search. The index of the first number that does not fit is the count of the numbers that do.
     return bisect_left(range(1, limit + 1), True, key=lambda number: not fits(number))
 
 
@@ -253,7 +270,8 @@ def _severity_and_time(alert: Alert) -> str:
 
 
 def _local_time(zone: ZoneInfo | None, at: float) -> str:
-    local = datetime.fromtimestamp(at, UTC).astimezone(zone)
-    offset = local.isoformat(timespec="seconds")[len("2026-01-02T11:04:05") :]
+    local_time = datetime.fromtimestamp(at, UTC).astimezone(zone)
+    iso_text = local_time.isoformat(timespec="seconds")  # such as 2026-01-02T11:04:05+08:00
+    offset = iso_text[len("2026-01-02T11:04:05") :]
     offset = offset.removeprefix("+00:00")  # UTC itself is written without an offset
-    return f"{local:%Y-%m-%d %H:%M:%S} UTC{offset}"
+    return f"{local_time:%Y-%m-%d %H:%M:%S} UTC{offset}"

@@ -8,17 +8,21 @@ from trunkline.reasons.reason import Reason, reasons_among
 
 
 def causes_in(reason: Reason, *, is_cause: bool = False) -> Iterator[Reason | str]:
-    """The innermost causes of a reason. If it has no parameter `cause` at any depth, its innermost codes.
+    """The root causes of a reason: the innermost reasons that are reached through parameters named `cause`. Where no
+    such parameter leads to an innermost reason, only the code of that reason is yielded, or the whole reason if it is
+    plain text.
 
-    The pools through which a failure takes effect are left out, because each access domain may have its own.
+    The reasons in between, such as the pool that a failed address takes down, are left out, because they differ between
+    access domains that have the same root cause. `is_cause` is for the recursion: it says that a parameter `cause` has
+    led here.
     """
     parameters = dict(reason.parameters)
     if "cause" in parameters:
         is_cause = True
-        nested = reasons_among([parameters["cause"]])
+        nested_reasons = reasons_among([parameters["cause"]])
     else:
-        nested = reasons_among(parameters.values())
-    for inner in nested:
-        yield from causes_in(inner, is_cause=is_cause)
-    if not nested:
+        nested_reasons = reasons_among(parameters.values())
+    for nested_reason in nested_reasons:
+        yield from causes_in(nested_reason, is_cause=is_cause)
+    if not nested_reasons:
         yield reason if is_cause or reason.code == "text" else reason.code

@@ -1,6 +1,6 @@
 """Marks that change the direction of text (Unicode Standard Annex 9).
 
-In a reason or remark that a user wrote, they would also reverse the text that trunkline prints after it.
+If a user's reason or remark contained such a mark, it could also reverse the text that trunkline prints after it.
 """
 
 from __future__ import annotations
@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 
 DIRECTION_MARKS = "\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069"
-"""The marks, written for a character class of a regular expression."""
+"""The marks, as the content of a character class in a regular expression."""
 
 _MARK = re.compile(f"[{DIRECTION_MARKS}]")
 

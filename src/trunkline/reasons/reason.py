@@ -20,15 +20,15 @@ if TYPE_CHECKING:
     from pydantic_core import CoreSchema
 
 MAX_DEPTH = 32
-"""The deepest nesting of reasons and lists that is decoded. A node's own reasons have up to about 20 levels."""
+"""The deepest nesting of reasons and lists that is decoded from JSON. Real reasons have up to about 20 levels."""
 
 _OPTIONAL = re.compile(r"\[([^\]{]*\{.*?)\]", re.DOTALL)
-"""A part of a template in square brackets that contains a parameter."""
+"""An optional part of a template: text in square brackets that contains a parameter."""
 
 _COMMAND = re.compile(r"`trunkline [^`]*`")
 
 _ARGUMENT = re.compile(r"(?<!`trunkline )\{(\w+)\}")
-"""A parameter in a command, unless it is the name of the command."""
+"""A parameter that is an argument of a command. In `trunkline {command} {name}`, this matches only `{name}`."""
 
 REMEDY = " | "
 """Separates the message in a template from the remedy, which says how to correct the problem."""
@@ -47,8 +47,8 @@ class Reason:
 
     def __init__(self, code: str, /, **parameters: Any) -> None:
         object.__setattr__(self, "code", code)
-        present = tuple([(name, value) for name, value in parameters.items() if value is not None])
-        object.__setattr__(self, "parameters", present)
+        set_parameters = tuple([(name, value) for name, value in parameters.items() if value is not None])
+        object.__setattr__(self, "parameters", set_parameters)
 
     def __str__(self) -> str:
         return ENGLISH(self)
@@ -78,7 +78,7 @@ class Reason:
     @classmethod
     def __get_pydantic_core_schema__(cls, source: Any, handler: Any) -> CoreSchema:
         """Makes pydantic use `as_json`."""
-        from pydantic_core import core_schema  # a node answers DNS before it imports this
+        from pydantic_core import core_schema  # imported late, so that a starting node answers DNS sooner
 
         serializer = core_schema.plain_serializer_function_ser_schema(cls.as_json)
         return core_schema.is_instance_schema(cls, serialization=serializer)
@@ -100,16 +100,16 @@ def reasons_among(values: Iterable[Any]) -> list[Reason]:
 
 
 class Form(NamedTuple):
-    """A template, prepared for one set of parameters.
-
-    `message` and `remedy` are texts for `str.format`. `styles` has the style of each parameter, such as `,` for
-    `{count:,}`. `arguments` are the parameters that appear in commands; the texts call each of them `quoted_NAME`.
-    """
+    """A template, prepared for one set of parameters."""
 
     message: str
+    """A text for `str.format`."""
     remedy: str
+    """A text for `str.format`; empty if the template has no remedy."""
     styles: Mapping[str, str]
+    """What follows the colon of each parameter in the template, such as `,` for `{count:,}`."""
     arguments: tuple[str, ...]
+    """The parameters that are arguments of commands. There, the texts refer to the parameter NAME as `quoted_NAME`."""
 
 
 @cache
@@ -125,23 +125,28 @@ def required_names(template: str) -> frozenset[str]:
 
 
 def form_of(template: str, present: set[str]) -> Form:
-    """Selects the parts of a template for the parameters that are present.
+    """Prepares a template for a reason that has the parameters named in `present`.
 
-    `{name}` is a parameter, `{name:, }` a list with its separator, `{count:,}` a number with separators, and
-    `{count:item|items}` a number with what it counts. A part in square brackets is left out if one of its parameters is
-    missing, as in `forced {state}[ by {by}]`. In a command between backticks, parameters are quoted for the shell.
+    Templates have this syntax:
+
+    {name}                 a parameter
+    {names:, }             a list, with the separator after the colon
+    {count:,}              a number with thousands separators
+    {count:item|items}     a number with the singular or plural of a noun
+    forced[ by {by}]       the part in square brackets is left out if one of its parameters is missing
+    `trunkline get {name}` in a command between backticks, parameters are quoted for the shell
     """
 
     def keep_if_complete(optional: re.Match[str]) -> str:
         content = optional[1]
         return content if names_in(content) <= present else ""
 
-    chosen = _OPTIONAL.sub(keep_if_complete, template)
-    arguments = tuple(name for command in _COMMAND.findall(chosen) for name in _ARGUMENT.findall(command))
-    chosen = _COMMAND.sub(lambda command: _ARGUMENT.sub(r"{quoted_\1}", command[0]), chosen)
+    selected_text = _OPTIONAL.sub(keep_if_complete, template)
+    arguments = tuple(name for command in _COMMAND.findall(selected_text) for name in _ARGUMENT.findall(command))
+    selected_text = _COMMAND.sub(lambda command: _ARGUMENT.sub(r"{quoted_\1}", command[0]), selected_text)
     without_styles = ""
     styles = {}
-    for literal, name, style, _ in Formatter().parse(chosen):
+    for literal, name, style, _ in Formatter().parse(selected_text):
         without_styles += _escaped(literal)
         if name:
             without_styles += "{" + name + "}"
@@ -152,16 +157,20 @@ def form_of(template: str, present: set[str]) -> Form:
 
 
 def _escaped(text: str) -> str:
+    """The text with its braces doubled, so that `str.format` prints them."""
     return text.replace("{", "{{").replace("}", "}}")
 
 
 @dataclass(frozen=True)
 class Language:
-    """The texts of one language: a template for each code, and in `shown` formatting functions by parameter name."""
+    """The texts of one language. Calling it turns a reason into a sentence."""
 
     templates: Mapping[str, str]
+    """The template for each code."""
     shown: Mapping[str, Callable[[Any], str]] = field(default_factory=dict)
+    """Functions that format the values of certain parameters, by the name of the parameter."""
     _forms: dict[tuple[str, ...], Form] = field(default_factory=dict, init=False)
+    """A cache. Each key is a code followed by the names of the parameters."""
 
     def __call__(self, reason: Reason) -> str:
         """The sentence for a reason. Raises KeyError if the code is unknown or a parameter is missing."""
@@ -171,14 +180,15 @@ class Language:
     def parts(self, reason: Reason) -> tuple[str, str]:
         """The sentence without its remedy, and the remedy. A parameter `remedy` replaces the template's remedy."""
         values = dict(reason.parameters)
-        key = (reason.code, *values)
-        form = self._forms.get(key)
+        form_key = (reason.code, *values)
+        form = self._forms.get(form_key)
         if form is None:
             form = form_of(self.templates[reason.code], set(values))
-            self._forms[key] = form
+            self._forms[form_key] = form
         for name in form.arguments:
             values[f"quoted_{name}"] = shell_arguments(str(values[name]))
         for name, value in values.items():
+            # `format_map` handles plain texts and integers by itself, which is faster.
             if name in form.styles or name in self.shown or not isinstance(value, str | int):
                 values[name] = self._format(name, value, form.styles.get(name, ""))
         remedy = values["remedy"] if "remedy" in values else form.remedy.format_map(values)
@@ -219,7 +229,7 @@ def text(sentence: str, remedy: str = "") -> Reason:
 
 
 def reason_of(error: BaseException) -> Reason:
-    """The reason of an exception: its first argument, which can be a Reason or text."""
+    """The Reason that an exception was raised with. For any other exception, a reason with the exception's text."""
     argument = error.args[0] if error.args else None
     return argument if isinstance(argument, Reason) else text(str(error))
 
@@ -235,7 +245,8 @@ def steps(*reasons: Reason) -> Reason:
 
 
 def read_reason(body: Any, sentence: str, remedy: str = "") -> Reason:
-    """Decodes a reason from JSON. If it is missing or this release does not know its code, `sentence` is used."""
+    """Decodes a reason from JSON. If `body` is missing or malformed, or this release does not know its code, the result
+    is a plain text reason with `sentence` and `remedy`."""
     try:
         return _from_json(body, MAX_DEPTH)
     except (AttributeError, KeyError, TypeError, ValueError):
@@ -249,12 +260,13 @@ def _as_json(value: Any) -> Any:
 
 
 def _from_json(body: Any, depth: int) -> Reason:
-    """Decodes a reason, and ignores the parameters that its template does not have."""
+    """Decodes a reason, and ignores parameters that its template does not use. `depth` is how many more levels of
+    nesting are allowed."""
     template = TEMPLATES[body["code"]]
     if not depth or not required_names(template) <= body.keys():
         raise ValueError(body["code"])
-    known = {*names_in(template), "remedy"}
-    parameters = {name: _value_from_json(value, depth) for name, value in body.items() if name in known}
+    known_names = {*names_in(template), "remedy"}
+    parameters = {name: _value_from_json(value, depth) for name, value in body.items() if name in known_names}
     return Reason(body["code"], **parameters)
 
 

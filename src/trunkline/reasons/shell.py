@@ -1,4 +1,4 @@
-"""Quotes users' text as a word of a command that an operator pastes into Bash, Zsh or Fish."""
+"""Quotes text from users, so that it is safe in a command that an operator pastes into Bash, Zsh or Fish."""
 
 from __future__ import annotations
 
@@ -8,14 +8,15 @@ _PLAIN = re.compile(r"[\w@+:,./-][\w@%+=:,./-]*")
 """A word that needs no quotes. At the start of a word, = has a meaning in Zsh, and % has one in Fish."""
 
 _QUOTABLE = re.compile(r"[^'\\]+|(?P<special>.)")
-"""Text that can be put in single quotes, or else a single quote or backslash, which has to be escaped outside them.
+"""One piece of a word: either text that can be put in single quotes, or one `special` character. The special characters
+are the single quote and the backslash, which must be escaped outside the quotes.
 
 Fish reads a backslash as an escape even within single quotes.
 """
 
 
 def shell_word(text: str) -> str:
-    """A word that each of these shells reads as exactly this text."""
+    """Quotes a text, so that Bash, Zsh and Fish all read it as one word with exactly this content."""
     if not text:
         return "''"
     if _PLAIN.fullmatch(text):
@@ -31,6 +32,7 @@ def _quoted(part: re.Match[str]) -> str:
 
 
 def shell_arguments(*texts: str) -> str:
-    """The last arguments of a command, quoted. If one begins with a dash, `--` is put before all of them."""
+    """Quotes the last arguments of a command. If any of them begins with a dash, `--` is put in front of them all, so
+    that it is not read as an option."""
     separator = ["--"] if any(text.startswith("-") for text in texts) else []
     return " ".join([*separator, *map(shell_word, texts)])
