@@ -21,8 +21,8 @@ from trunkline.runtime.supervise import note_internal_error
 from trunkline.snapshot.snapshot import RequestKinds
 
 Respond = Callable[[Node, bytes, str, str], AsyncIterator[bytes]]
-"""Yields the responses to a message. Its arguments are the node, the message, the client's IP address, and "udp" or
-"tcp". The message is for a zone of this node, but may be malformed after the question."""
+"""A function that yields the responses to a message. Its arguments are the node, the message, the client's IP address,
+and "udp" or "tcp". The question of the message names a zone of this node; the rest may be malformed."""
 
 
 class Dispatch:
@@ -38,8 +38,8 @@ class Dispatch:
         }
 
     async def responses(self, message: bytes, client: str, transport: str) -> AsyncIterator[bytes]:
-        """The responses to any message, over "udp" or "tcp"; none if the message must not be answered. Only the first
-        response counts in the metrics."""
+        """Yields the responses to a message that arrived over "udp" or "tcp"; nothing if it must not be answered. A
+        zone transfer has many responses, of which only the first counts in the metrics."""
         engine = self._node.engine
         is_first = True
         async for response in self._responses(message, client, transport):
@@ -54,14 +54,14 @@ class Dispatch:
             return None  # the client tries again
         response = self._keys.sign(query, answer)
         engine = self._node.engine
-        if rcode_of(response) != rcode_of(answer):
+        if rcode_of(response) != rcode_of(answer):  # the signature is invalid: correct what the engine has counted
             engine.exclude("udp", CODES[rcode_of(answer)])
             engine.include("udp", rcode_of(response))
         return response
 
     async def _responses(self, message: bytes, client: str, transport: str) -> AsyncIterator[bytes]:
         respond = self._responders.get(kind_of(message))
-        if respond is None:
+        if respond is None:  # an ordinary query, on a TCP connection that the engine has handed over
             if answer := self._node.engine.answer(message, client, tcp=transport == "tcp"):
                 yield self._keys.sign(message, answer)
             return
@@ -82,7 +82,7 @@ class Dispatch:
 
 
 def _single(respond: Callable[[Node, bytes, str], Awaitable[bytes | None]]) -> Respond:
-    """Adapts a function that returns at most one response."""
+    """Turns a function that returns one response, or None, into a Respond function."""
 
     async def responses(node: Node, message: bytes, client: str, _: str) -> AsyncIterator[bytes]:
         if response := await respond(node, message, client):
@@ -92,11 +92,13 @@ def _single(respond: Callable[[Node, bytes, str], Awaitable[bytes | None]]) -> R
 
 
 async def _respond_to_notify(node: Node, message: bytes, client: str, *, notified: Callable[[str], None]) -> bytes:
-    """Calls `notified` with the zone if the message is from one of its primary servers, or is signed with its key."""
+    """Responds to a NOTIFY. Calls `notified` with the zone's name if the message comes from one of the zone's primary
+    servers, or is signed with the zone's key."""
     zone = node.config.zones[zone_of(message) or ""]
     if not zone.primaries:
         return error_response(message, Rcode.NOTAUTH)
-    is_primary = client in {address for address, _ in map(read_primary, zone.primaries)}
+    primary_addresses = {address for address, _ in map(read_primary, zone.primaries)}
+    is_primary = client in primary_addresses
     if not (is_primary or zone.tsig):
         return error_response(message, Rcode.REFUSED)
     try:
@@ -106,5 +108,5 @@ async def _respond_to_notify(node: Node, message: bytes, client: str, *, notifie
     if not (is_primary or signature):
         return error_response(message, Rcode.REFUSED)
     notified(zone.name)
-    response = error_response(message, Rcode.NOERROR)
+    response = error_response(message, Rcode.NOERROR)  # an empty response that confirms the NOTIFY
     return signature.sign(response) if signature else response

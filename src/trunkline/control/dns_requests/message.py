@@ -1,4 +1,5 @@
-"""Reads the start of a message without dnspython, which takes ten times as long: most messages of a flood end here."""
+"""Reads the header and question of a DNS message. Parsing whole messages with dnspython takes ten times as long, and
+most messages of a flood can be refused by their start alone."""
 
 from __future__ import annotations
 
@@ -31,7 +32,7 @@ def kind_of(message: bytes) -> RequestKinds:
     """The kind of request; NONE for everything that the engine answers."""
     if len(message) < HEADER or message[2] & _RESPONSE:
         return RequestKinds.NONE
-    opcode = (message[2] & _OPCODE) >> 3
+    opcode = (message[2] & _OPCODE) >> 3  # the three lowest bits of that byte are flags
     if opcode != Opcode.QUERY:
         return _BY_OPCODE.get(opcode, RequestKinds.NONE)
     question = question_of(message)
@@ -45,12 +46,13 @@ def rcode_of(message: bytes) -> int:
 
 
 def question_of(message: bytes) -> bytes:
-    """The only question of a message; empty if there is none that can be read. In an UPDATE it names the zone."""
+    """The question of a message in wire format; empty unless there is exactly one, and it is well-formed. In an UPDATE,
+    the question names the zone."""
     try:
-        _, length = dns.name.from_wire(message, HEADER)
+        _, name_length = dns.name.from_wire(message, HEADER)
     except dns.exception.DNSException:
         return b""
-    question_length = length + _TYPE_AND_CLASS_SIZE
+    question_length = name_length + _TYPE_AND_CLASS_SIZE
     question = message[HEADER : HEADER + question_length]
     is_complete = len(question) == question_length
     is_only_question = message[4:6] == b"\0\1"  # QDCOUNT is 1
@@ -58,7 +60,7 @@ def question_of(message: bytes) -> bytes:
 
 
 def after_name(message: bytes, offset: int) -> int:
-    """The offset after the name that begins at `offset`. Raises IndexError."""
+    """The offset of the first byte after the name that begins at `offset`. Raises IndexError if the name is cut off."""
     while length := message[offset]:
         if length >= 0xC0:  # a pointer to the rest of the name
             return offset + 2
@@ -67,7 +69,7 @@ def after_name(message: bytes, offset: int) -> int:
 
 
 def zone_of(message: bytes) -> str | None:
-    """The name in the question, spelled as in documents."""
+    """The name in the question, spelled as zone names are in documents; None if the question is malformed."""
     if not question_of(message):
         return None
     name, _ = dns.name.from_wire(message, HEADER)
@@ -75,10 +77,13 @@ def zone_of(message: bytes) -> str | None:
 
 
 def error_response(message: bytes, rcode: Rcode, opt: bytes = b"") -> bytes:
-    """A response without records, except for the OPT record `opt`. The message must have a complete header."""
+    """A response to `message` that has no records, except for the OPT record `opt`. `message` must have a complete
+    header."""
     question = question_of(message)
     copied_flags = message[2] & (_OPCODE | _RECURSION_DESIRED)
     flags = bytes([_RESPONSE | copied_flags, rcode])
-    counts = struct.pack("!HHHH", 1 if question else 0, 0, 0, 1 if opt else 0)
+    question_count = 1 if question else 0
+    additional_count = 1 if opt else 0
+    counts = struct.pack("!HHHH", question_count, 0, 0, additional_count)  # no answer and authority records
     message_id = message[:2]
     return message_id + flags + counts + question + opt

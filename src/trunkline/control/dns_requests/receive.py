@@ -1,5 +1,10 @@
-"""Takes requests from the engine: messages that are not queries, signed queries with their answers, and TCP connections
-on which a request arrived. Such a connection is served until it closes, including its ordinary queries."""
+"""Takes from the engine what it cannot answer by itself:
+
+- UDP messages that are not ordinary queries
+- signed UDP queries, each with the engine's answer, which only needs a signature
+- TCP connections on which either of these arrived. Python serves such a connection until it closes, including its
+  ordinary queries.
+"""
 
 from __future__ import annotations
 
@@ -14,13 +19,14 @@ from trunkline.node.node import Node
 from trunkline.runtime.supervise import note_internal_error
 
 MAX_UDP_REQUESTS = 64
-"""Requests over UDP that are answered at the same time. Further ones are ignored, and their clients send them again."""
+"""The most UDP requests that are handled at the same time. Further requests are ignored, and their clients repeat
+them."""
 
 MAX_CONNECTIONS = 64
-"""TCP connections that are served at the same time."""
+"""The most TCP connections that are served at the same time."""
 
 MAX_CONNECTIONS_PER_CLIENT = 16
-"""TCP connections from one address."""
+"""The most TCP connections from one IP address that are served at the same time."""
 
 SEND_TIMEOUT = 30.0
 """Seconds that a client may take to receive a part of a response."""
@@ -40,7 +46,7 @@ class DnsRequests:
         self._node = node
         self._dispatch = Dispatch(node, notified)
         self._connections = Connections(node, self._dispatch)
-        self._under_way = 0
+        self._running_udp_requests = 0
 
     async def run(self) -> None:
         """Runs until cancelled."""
@@ -57,23 +63,23 @@ class DnsRequests:
                     loop.remove_reader(descriptor)
                 arrived.clear()
                 datagrams, connections = engine.take_requests()
-                signed = [request for request in datagrams if request.answer]
+                signed_count = sum(1 for request in datagrams if request.answer)  # only signed queries have an answer
                 for request in datagrams:
                     if request.answer:
                         self._sign(request)
-                    elif self._under_way < MAX_UDP_REQUESTS:
-                        self._under_way += 1
+                    elif self._running_udp_requests < MAX_UDP_REQUESTS:
+                        self._running_udp_requests += 1
                         group.create_task(self._respond(request))
                 for accepted in connections:
                     connection = socket.socket(fileno=accepted.descriptor)
                     group.create_task(self._connections.answer(connection, accepted))
-                others = len(datagrams) - len(signed) + len(connections)
-                await asyncio.sleep(SIGNED_INTERVAL * len(signed) + MESSAGE_INTERVAL * others)
+                other_count = len(datagrams) - signed_count + len(connections)
+                await asyncio.sleep(SIGNED_INTERVAL * signed_count + MESSAGE_INTERVAL * other_count)
 
     def _sign(self, request: Request) -> None:
         try:
             if response := self._dispatch.signed(request.message, request.answer):
-                with suppress(OSError):  # the client sends it again
+                with suppress(OSError):  # the client repeats its query
                     request.respond(response)
         except Exception as error:
             note_internal_error(f"the response to a signed query from {request.client}", error)
@@ -81,12 +87,12 @@ class DnsRequests:
     async def _respond(self, request: Request) -> None:
         try:
             async for response in self._dispatch.responses(request.message, request.client, "udp"):
-                with suppress(OSError):  # the client sends it again
+                with suppress(OSError):  # the client repeats its request
                     request.respond(response)
         except Exception as error:
             note_internal_error(f"the response to a DNS message from {request.client}", error)
         finally:
-            self._under_way -= 1
+            self._running_udp_requests -= 1
 
 
 class Connections:
@@ -96,8 +102,9 @@ class Connections:
         self._node = node
         self._dispatch = dispatch
         self._clients: dict[asyncio.Task[None] | None, str] = {}
+        """The client's address for each connection. A connection is identified by the task that serves it."""
         self._idle: dict[asyncio.Task[None] | None, None] = {}
-        """The connections that wait for a message, ordered by how long they have waited, the longest first."""
+        """The connections that wait for a message, as an ordered set. The one that has waited longest comes first."""
 
     async def answer(self, connection: socket.socket, request: ConnectionRequest) -> None:
         """Serves the connection until it is closed, beginning with what the engine has already read from it."""
@@ -119,7 +126,7 @@ class Connections:
                     pass
             finally:
                 writer.close()
-        except (OSError, EOFError):  # also after a timeout
+        except (OSError, EOFError):  # the client has closed the connection, or timed out: TimeoutError is an OSError
             pass
         except Exception as error:
             note_internal_error(f"the connection of a DNS client at {client}", error)
@@ -130,7 +137,8 @@ class Connections:
     async def _answer_next(
         self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter, request: ConnectionRequest
     ) -> bool:
-        """Returns False if the connection is to be closed, because a message must not be answered."""
+        """Reads one message and answers it. Returns False if the message gets no response; the caller then closes the
+        connection."""
         task = asyncio.current_task()
         self._idle[task] = None
         async with asyncio.timeout(self._node.config.settings.dns.tcp_idle):
@@ -147,16 +155,17 @@ class Connections:
         return is_answered
 
     def _make_room(self, client: str) -> bool:
-        """Closes an idle connection if a limit is reached. Returns False if none is idle."""
-        of_client = {task for task, address in self._clients.items() if address == client}
+        """Makes room for a new connection from this client: if a limit is reached, the connection that has been idle
+        longest is closed. Returns False if that is needed, but no connection is idle."""
+        client_tasks = {task for task, address in self._clients.items() if address == client}
         candidates: Container[asyncio.Task[None] | None]
-        if len(of_client) >= MAX_CONNECTIONS_PER_CLIENT:
-            candidates = of_client
+        if len(client_tasks) >= MAX_CONNECTIONS_PER_CLIENT:
+            candidates = client_tasks
         elif len(self._clients) >= MAX_CONNECTIONS:
             candidates = self._clients
         else:
             return True
-        task = next((idle for idle in self._idle if idle in candidates), None)
+        task = next((idle_task for idle_task in self._idle if idle_task in candidates), None)
         if task is None:
             return False
         self._idle.pop(task)

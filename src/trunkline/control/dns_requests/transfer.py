@@ -1,7 +1,8 @@
 """Sends zones to other name servers: whole (AXFR, RFC 5936), or the changes since a serial (IXFR, RFC 1995).
 
 Over UDP there is only IXFR. If the response does not fit, it has only the SOA record, and the client retries over TCP.
-The copies that other servers have transferred recently are kept, so that they get only the changes next time.
+The versions of a zone that were transferred recently are kept as *copies*, so that a server which has one of them gets
+only the changes next time.
 """
 
 from __future__ import annotations
@@ -32,7 +33,7 @@ from trunkline.snapshot.zone import SERIAL
 from trunkline.snapshot.zone_copy import ZoneCopy, copy_zone
 
 MESSAGE_SIZE = 32_000
-"""Bytes of records in one message. The question and a signature come on top."""
+"""The most bytes of records in one message. The question and a signature are added to this."""
 
 MIN_PAYLOAD = 512
 """Bytes of a response over UDP that every client accepts."""
@@ -44,10 +45,10 @@ _OPT = b"\0" + int(RdataType.OPT).to_bytes(2) + MAX_PAYLOAD.to_bytes(2) + bytes(
 """An OPT record without options, for clients that use EDNS (RFC 6891 section 6.1.1)."""
 
 MAX_COPIES = 4
-"""Copies of a zone that are kept."""
+"""The most copies that are kept of one zone."""
 
 RECORDS_AT_ONCE = 1000
-"""Records that are added to a set before other threads may run."""
+"""How many records `_set_of` adds in one step. Other threads can run only between the steps."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,11 +76,11 @@ class _Request:
 async def respond(
     node: Node, message: bytes, client: str, transport: str, *, copies: Copies, keys: Keys
 ) -> AsyncIterator[bytes]:
-    """The messages of the response to the client with that IP address."""
+    """Yields the messages of the response to an AXFR or IXFR request. `client` is the IP address of the sender."""
     name = zone_of(message) or ""
     try:
         zone = node.compiled_config.zones[name]
-    except (NotReady, KeyError):  # its documents are not published yet
+    except (NotReady, KeyError):  # the zone is not published yet
         yield keys.sign(message, error_response(message, Rcode.SERVFAIL))
         return
     try:
@@ -87,19 +88,21 @@ async def respond(
     except NotAccepted as refused:
         yield refused.response
         return
+    # A key for dynamic updates may transfer the records that it may change. A permission without names and types covers
+    # all records.
     permissions = [permission for permission in zone.updates if signature and permission.key == signature.key]
-    may_change_all = any(not (permission.names or permission.types) for permission in permissions)
-    sees_all = may_change_all or may_transfer(zone, client, signature)
-    is_allowed = sees_all or bool(permissions)
+    may_change_all = any(not permission.names and not permission.types for permission in permissions)
+    may_see_all = may_change_all or may_transfer(zone, client, signature)
+    is_allowed = may_see_all or bool(permissions)
     copy = await copies.present(name) if is_allowed else None
     if copy is None:
         failure = error_response(message, Rcode.SERVFAIL if is_allowed else Rcode.REFUSED)
         yield signature.sign(failure) if signature else failure
         return
-    if not sees_all:
+    if not may_see_all:
         copy = await asyncio.to_thread(_restricted, copy, zone, permissions)
     query = dns.message.from_wire(message, keyring=False)
-    request = _Request(message, question_of(message), query.edns >= 0, signature)
+    request = _Request(message, question_of(message), has_edns=query.edns >= 0, signature=signature)
     records = await _records(copies, name, copy, _serial_in(query))
     if transport == "udp" and not request.fits(records, query.payload):
         records = [copy.soa]
@@ -109,27 +112,31 @@ async def respond(
 
 
 def may_transfer(zone: Zone, client: str, signature: Signature | None) -> bool:
-    """Whether the client is a secondary server. It is recognised by its key, or by its address if the zone has none."""
+    """Whether the client is a secondary server of the zone. If the zone has a key, the request must be signed with it.
+    Otherwise the client's address must be listed."""
     if zone.tsig:
         return bool(signature and zone.secondaries and signature.key == zone.tsig)
     return any(address == client for address, _ in map(read_primary, zone.secondaries))
 
 
 def _restricted(copy: ZoneCopy, zone: Zone, permissions: Sequence[UpdatePermission]) -> ZoneCopy:
-    """The records that a tool with these permissions may change: ExternalDNS finds its records through a transfer."""
+    """The copy with only the records that these permissions allow to change. Tools such as ExternalDNS find their
+    records through a transfer."""
     origin = zone.contents.origin
-    prefix = bytes(HEADER) + to_wire(origin)  # the names of records end with a pointer to the origin in the question
+    # The name of each record ends with a pointer to the question. To be parsed, it needs a header and question before
+    # it.
+    prefix = bytes(HEADER) + to_wire(origin)
     parts = parts_of_names(permissions, origin)
-    is_permitted: dict[bytes, bool] = {}
+    is_permitted: dict[bytes, bool] = {}  # a cache, by name and type
 
     def is_changeable(record: bytes) -> bool:
-        if not any(part in record for part in parts):
+        if not any(part in record for part in parts):  # a quick test that rules out most records without parsing
             return False
-        end = after_name(record, 0)
-        name_and_type = record[: end + 2]
+        name_end = after_name(record, 0)
+        name_and_type = record[: name_end + 2]
         if name_and_type not in is_permitted:
-            name, _ = dns.name.from_wire(prefix + record[:end], len(prefix))
-            type_ = RdataType.make(int.from_bytes(record[end : end + 2]))
+            name, _ = dns.name.from_wire(prefix + record[:name_end], len(prefix))
+            type_ = RdataType.make(int.from_bytes(record[name_end : name_end + 2]))
             is_permitted[name_and_type] = may_change(permissions, name, type_, origin)
         return is_permitted[name_and_type]
 
@@ -148,20 +155,23 @@ def _serial_in(query: dns.message.Message) -> int | None:
 
 
 async def _records(copies: Copies, name: str, copy: ZoneCopy, serial: int | None) -> Sequence[bytes]:
-    """The answer section. A client that has the current serial gets only the SOA record."""
+    """The records of the response. `serial` is the serial that an IXFR client has, or None for AXFR. A client that is
+    up to date gets only the SOA record."""
     if serial is not None:
         if not is_newer(copy.serial, serial):
             return [copy.soa]
         if changes := await copies.changes(name, serial, copy):
             return changes
-        if not copy.records:  # two SOA records alone would be invalid, so an empty list of changes is sent
+        if not copy.records:
+            # The whole zone would be just two SOA records, which is not a valid IXFR response. So send a change from
+            # the client's serial to the current one that removes and adds nothing.
             old_soa = copy.soa[: SERIAL.start] + serial.to_bytes(4) + copy.soa[SERIAL.stop :]
             return copy.soa, old_soa, copy.soa, copy.soa
     return copy.soa, *copy.records, copy.soa
 
 
 def _messages(request: _Request, records: Iterable[bytes]) -> Iterable[bytes]:
-    """The response. Each message repeats the question, because the names of records point to it."""
+    """Splits the records into messages. Each message repeats the question, because the names of records point to it."""
     batch: list[bytes] = []
     size = 0
     is_first = True
@@ -180,19 +190,22 @@ def _message(request: _Request, records: Sequence[bytes], *, with_edns: bool) ->
     """One message of the response. It is authoritative, and repeats the flag RD of the request."""
     message_id, request_flags = struct.unpack_from("!HH", request.message)
     flags = dns.flags.QR | dns.flags.AA | (request_flags & dns.flags.RD)
-    header = struct.pack("!HHHHHH", message_id, flags, 1, len(records), 0, 1 if with_edns else 0)
+    additional_count = 1 if with_edns else 0
+    # The four counts are those of the question, answer, authority and additional sections.
+    header = struct.pack("!HHHHHH", message_id, flags, 1, len(records), 0, additional_count)
     message = b"".join((header, request.question, *records, _OPT if with_edns else b""))
     return request.signature.sign(message) if request.signature else message
 
 
 @dataclass(frozen=True, slots=True)
 class _CachedCopy:
-    """A copy of a zone, and the engine's records that it was made from. `changes` has the differences from earlier
-    copies, by their serials."""
+    """A copy of a zone, with what is needed to reuse it."""
 
     served: ZoneRecords
+    """The zone in the snapshot that the copy was made from."""
     copy: ZoneCopy
     changes: dict[int, asyncio.Task[Sequence[bytes]]] = field(default_factory=dict)
+    """The tasks that compute the IXFR records from an earlier copy to this one, by the serial of the earlier copy."""
 
 
 class Copies:
@@ -205,7 +218,7 @@ class Copies:
         self._making: defaultdict[str, asyncio.Lock] = defaultdict(asyncio.Lock)
 
     async def present(self, name: str) -> ZoneCopy | None:
-        """The current copy; None if the zone has no records yet, because this node has never received them."""
+        """A copy of the zone as the node answers it now. None for a secondary zone that has never been transferred."""
         async with self._making[name]:
             compiled = self._node.published.compiled
             config = compiled.config
@@ -213,33 +226,34 @@ class Copies:
             self._cache = {zone: copies for zone, copies in self._cache.items() if zone in config.zones}
             if served is None:
                 return None
-            recent = self._cache.get(name, ())
-            if recent and recent[0].served is served:
-                return recent[0].copy
+            recent_copies = self._cache.get(name, ())
+            if recent_copies and recent_copies[0].served is served:
+                return recent_copies[0].copy
             copy = await asyncio.to_thread(copy_zone, config.zones[name], served, config)
             if config.zones[name].secondaries:
-                self._cache[name] = (_CachedCopy(served, copy), *recent)[:MAX_COPIES]
+                self._cache[name] = (_CachedCopy(served, copy), *recent_copies)[:MAX_COPIES]
             return copy
 
     async def changes(self, name: str, serial: int, copy: ZoneCopy) -> Sequence[bytes]:
-        """The answer section with the changes since that serial. Empty if no copy has that serial, or if the whole zone
-        is shorter."""
-        recent = self._cache.get(name, ())
-        before = next((cached.copy for cached in recent if cached.copy.serial == serial), None)
-        after = next((cached for cached in recent if cached.copy is copy), None)
-        if not (before and after):
+        """The records of an IXFR response that lead from `serial` to `copy`. Empty if no kept copy has that serial, or
+        if sending the whole zone is shorter."""
+        recent_copies = self._cache.get(name, ())
+        old_copy = next((cached.copy for cached in recent_copies if cached.copy.serial == serial), None)
+        new_entry = next((cached for cached in recent_copies if cached.copy is copy), None)
+        if not (old_copy and new_entry):
             return ()
-        if serial not in after.changes:
-            after.changes[serial] = asyncio.create_task(asyncio.to_thread(_changes, before, copy))
-        return await asyncio.shield(after.changes[serial])
+        if serial not in new_entry.changes:
+            new_entry.changes[serial] = asyncio.create_task(asyncio.to_thread(_changes, old_copy, copy))
+        return await asyncio.shield(new_entry.changes[serial])
 
 
 def _changes(before: ZoneCopy, after: ZoneCopy) -> Sequence[bytes]:
-    """Old records and then new ones, each after the SOA record that they belong to (RFC 1995 section 4)."""
-    old = _set_of(before.records)
-    new = _set_of(after.records)
-    removed = [record for record in before.records if record not in new]
-    added = [record for record in after.records if record not in old]
+    """The records of an IXFR response: the removed records after the old SOA record, then the added records after the
+    new one (RFC 1995 section 4). Empty if sending the whole zone is shorter."""
+    old_records = _set_of(before.records)
+    new_records = _set_of(after.records)
+    removed = [record for record in before.records if record not in new_records]
+    added = [record for record in after.records if record not in old_records]
     if len(removed) + len(added) > len(after.records):
         return ()
     return (after.soa, before.soa, *removed, after.soa, *added, after.soa)

@@ -1,13 +1,13 @@
 """Signatures of requests and their responses (TSIG, RFC 8945).
 
-This module does not use dnspython's TSIG, because signatures are computed in the event loop, which also runs the health
-checks, and any client can send forged ones. Verifying a query and signing its response takes 60 µs here, 190 µs with
-the functions of `dns.tsig` and 1,000 µs with `dns.message` (dnspython 2.9, processor time in the same run). At the
-thousand signed queries a second that a node answers, that is 6 %, 19 % or all of the event loop's time. Requests that
-this node sends are rare, and dnspython signs them.
+This module does not use dnspython's TSIG, because that is too slow. Signatures are computed in the event loop, which
+also runs the health checks, and any client can send forged signatures. Verifying a query and signing its response takes
+60 µs here, 190 µs with the functions of `dns.tsig` and 1,000 µs with `dns.message` (dnspython 2.9, processor time in
+the same run). At a thousand signed queries a second, that is 6 %, 19 % or all of the event loop's time. The requests
+that this node itself sends are rare, so dnspython signs those.
 
-Every response to a signed query is signed (RFC 8945 section 5.3). Secondary servers compare serials with such queries,
-and some resolvers sign all that they send to a server. Neither accepts an unsigned response.
+Every response to a signed query is signed (RFC 8945 section 5.3). Secondary servers send signed queries to compare
+serials, and some resolvers sign all their queries to a server. Neither accepts an unsigned response.
 """
 
 from __future__ import annotations
@@ -36,15 +36,16 @@ from trunkline.node.node import Node
 _ANY_CLASS_NO_TTL = b"\0\xff\0\0\0\0"
 
 _RECORD = struct.Struct("!H6sH")
-"""The fields between the name and the data of a record: type, class and TTL together, and length of the data."""
+"""The three fields between the name and the data of a record: the type, then class and TTL as one field of six bytes,
+then the length of the data."""
 
 _TIMERS = struct.Struct("!6sH")
-"""The time of the signature, and the fudge."""
+"""The time of the signature, and the fudge: the seconds by which the receiver's clock may differ."""
 
 _UINT16 = struct.Struct("!H")
 
 _TRAILER = struct.Struct("!HHH")
-"""The original ID, the error, and the length of the other data."""
+"""The fields of a TSIG record after the MAC: the original ID, the error, and the length of the field "other data"."""
 
 _OPT = b"\0" + int(RdataType.OPT).to_bytes(2)
 """The start of an OPT record: the root name and the type."""
@@ -57,8 +58,8 @@ _EXTENDED_CODE = 5
 
 
 class NotAccepted(Exception):
-    """A request that has an invalid signature or is not a DNS message. The argument is the code of the error, such as
-    BADKEY; `response` is the message that reports it to the client."""
+    """Raised for a request that has an invalid signature or is malformed. The exception's text is the name of the
+    error, such as BADKEY. `response` is the DNS message that reports the error to the client."""
 
     def __init__(self, code: Rcode, response: bytes) -> None:
         super().__init__(dns.rcode.to_text(code, tsig=True))
@@ -66,7 +67,7 @@ class NotAccepted(Exception):
 
 
 class _Tsig(NamedTuple):
-    """A TSIG record. Names are in wire format and lower case, as in the digest. `time` is in seconds since 1970."""
+    """A TSIG record. Names are in wire format and lower case, as the MAC needs them. `time` is seconds since 1970."""
 
     name: bytes
     algorithm: bytes
@@ -84,11 +85,11 @@ class _Tsig(NamedTuple):
     @property
     def variables(self) -> bytes:
         """The fields that follow the message in the digest (RFC 8945 section 4.3.3)."""
-        end = struct.pack("!HH", self.error, len(self.other)) + self.other
-        return self.name + _ANY_CLASS_NO_TTL + self.algorithm + self.timers + end
+        error_and_other = struct.pack("!HH", self.error, len(self.other)) + self.other
+        return self.name + _ANY_CLASS_NO_TTL + self.algorithm + self.timers + error_and_other
 
     def added_to(self, message: bytes) -> bytes:
-        """The message with this record."""
+        """The message with this record appended to its additional section."""
         mac = _with_length(self.mac)
         message_id = int.from_bytes(message[:2])
         trailer = _TRAILER.pack(message_id, self.error, len(self.other)) + self.other
@@ -98,8 +99,8 @@ class _Tsig(NamedTuple):
 
 
 class Signature:
-    """A valid signature of a request. Its responses are signed with the same key. `size` is the length of the TSIG
-    record, which is the same in request and response."""
+    """The verified signature of a request, which signs the responses with the same key. `size` is the length in bytes
+    of the TSIG record, which is the same in request and response."""
 
     def __init__(self, key: TsigKey, request: _Tsig, size: int, clock: Callable[[], float] = time.time) -> None:
         self.key = key
@@ -111,6 +112,8 @@ class Signature:
     def sign(self, response: bytes) -> bytes:
         """The response with its signature. Call this for each message of a response, in order."""
         tsig = self._tsig._replace(time=int(self._clock()))
+        # Each MAC covers the previous MAC. After the first message, it covers only the timers of the TSIG record (RFC
+        # 8945 section 5.3.1).
         variables = tsig.variables if self._is_first else tsig.timers
         mac = _digest(self.key, _with_length(tsig.mac), response, variables)
         self._tsig = tsig._replace(mac=mac)
@@ -127,9 +130,11 @@ def key_of(key: TsigKey) -> dns.tsig.Key:
 def verify(
     request: bytes, keys: Iterable[TsigKey], clock: Callable[[], float] = time.time, *, opt: bytes = b""
 ) -> Signature | None:
-    """The signature of a request, None if it has none. Raises NotAccepted, with the OPT record `opt` in the response.
+    """Verifies the signature of a request. Returns None if the request is not signed. Raises NotAccepted if the
+    signature is invalid; the response in that exception then has the OPT record `opt`.
 
-    Afterwards `dns.message.from_wire(request, keyring=False)` parses the request. Several keys may have the same name.
+    Several `keys` may have the same name. To parse a verified request, use `dns.message.from_wire(request,
+    keyring=False)`, which does not verify it again.
     """
     try:
         start = last_record(request)
@@ -138,26 +143,26 @@ def verify(
         raise NotAccepted(Rcode.FORMERR, error_response(request, Rcode.FORMERR)) from None
     if start is None or tsig is None:
         return None
-    refusal = tsig._replace(mac=b"", other=b"")
-    answer = error_response(request, Rcode.NOTAUTH, opt)
+    unsigned_tsig = tsig._replace(mac=b"", other=b"")
+    refusal = error_response(request, Rcode.NOTAUTH, opt)
     candidates = [key for key in keys if _names_of(key) == (tsig.name, tsig.algorithm)]
     if not candidates:
-        raise NotAccepted(Rcode.BADKEY, refusal._replace(error=Rcode.BADKEY).added_to(answer))
+        raise NotAccepted(Rcode.BADKEY, unsigned_tsig._replace(error=Rcode.BADKEY).added_to(refusal))
     without_signature = _add_to_count(request[:start], -1)
     key = _signing_key(candidates, without_signature, tsig)
     if key is None:
-        raise NotAccepted(Rcode.BADSIG, refusal._replace(error=Rcode.BADSIG).added_to(answer))
+        raise NotAccepted(Rcode.BADSIG, unsigned_tsig._replace(error=Rcode.BADSIG).added_to(refusal))
     now = int(clock())
     if abs(tsig.time - now) > tsig.fudge:
-        # The response has the client's time, so that the client can verify it.
-        late = refusal._replace(error=Rcode.BADTIME, other=now.to_bytes(6))
-        mac = _digest(key, _with_length(tsig.mac), answer, late.variables)
-        raise NotAccepted(Rcode.BADTIME, late._replace(mac=mac).added_to(answer))
-    return Signature(key, tsig, len(request) - start, clock)
+        # The response keeps the client's time, so that the client can verify it. This node's time goes in `other`.
+        badtime_tsig = unsigned_tsig._replace(error=Rcode.BADTIME, other=now.to_bytes(6))
+        mac = _digest(key, _with_length(tsig.mac), refusal, badtime_tsig.variables)
+        raise NotAccepted(Rcode.BADTIME, badtime_tsig._replace(mac=mac).added_to(refusal))
+    return Signature(key, tsig, size=len(request) - start, clock=clock)
 
 
 def _signing_key(candidates: Iterable[TsigKey], message: bytes, tsig: _Tsig) -> TsigKey | None:
-    """The key that has signed a message, which is given without its TSIG record."""
+    """The key among the candidates that has signed a message, or None. `message` must be without its TSIG record."""
     as_signed = _UINT16.pack(tsig.original_id) + message[2:]  # the message with the ID that it had when it was signed
     for key in candidates:
         if hmac.compare_digest(_digest(key, as_signed, tsig.variables), tsig.mac):
@@ -166,7 +171,7 @@ def _signing_key(candidates: Iterable[TsigKey], message: bytes, tsig: _Tsig) -> 
 
 
 def _read(message: bytes, start: int) -> _Tsig | None:
-    """The record at that offset; None if it is not a TSIG record."""
+    """Parses the record at the offset `start`; None if it is not a TSIG record. Raises an error if it is malformed."""
     fields_at = after_name(message, start)
     type_, _, data_length = _RECORD.unpack_from(message, fields_at)
     if type_ != RdataType.TSIG:
@@ -180,7 +185,7 @@ def _read(message: bytes, start: int) -> _Tsig | None:
     original_id, error, other_length = _TRAILER.unpack_from(message, trailer_at)
     other = message[trailer_at + _TRAILER.size :]
     if len(other) != other_length or algorithm_at + data_length != len(message):
-        raise ValueError
+        raise ValueError  # the TSIG record must end exactly where the message ends
     name = _name(message, start)
     algorithm = _name(message, algorithm_at)
     mac = message[mac_at:trailer_at]
@@ -189,6 +194,7 @@ def _read(message: bytes, start: int) -> _Tsig | None:
 
 def last_record(message: bytes) -> int | None:
     """The offset of the last record of the additional section; None if that section is empty."""
+    # The four counts follow the ID and the flags.
     questions, answers, authorities, additionals = struct.unpack_from("!HHHH", message, 4)
     offset = HEADER
     for _ in range(questions):
@@ -228,14 +234,14 @@ def _with_length(mac: bytes) -> bytes:
 
 
 def _add_to_count(message: bytes, difference: int) -> bytes:
-    """The message with another number of additional records in its header."""
+    """The message with `difference` added to the number of additional records in its header."""
     count = int.from_bytes(message[_ARCOUNT:HEADER]) + difference
     return message[:_ARCOUNT] + count.to_bytes(2) + message[HEADER:]
 
 
 class Keys:
-    """The keys of all zones of a node. A client signs its queries for all zones with the same key, so every key is
-    valid for every query. What a key permits is checked separately."""
+    """The TSIG keys of all zones of a node. A client may sign its queries for all zones with the same key, so any of
+    the keys is accepted for any query. What a key permits is checked elsewhere."""
 
     def __init__(self, node: Node) -> None:
         self._node = node
@@ -244,7 +250,7 @@ class Keys:
 
     @property
     def known(self) -> Sequence[TsigKey]:
-        """All keys."""
+        """The keys of all zones. They are collected again only when the zones have changed."""
         zones = self._node.config.zones
         if zones is not self._zones:
             self._zones = zones
@@ -252,7 +258,8 @@ class Keys:
         return self._known
 
     def sign(self, query: bytes, response: bytes) -> bytes:
-        """The response with a signature if the query has one, or an error if the query's signature is invalid."""
+        """Signs the response if the query is signed. If the query's signature is invalid, returns an error response
+        instead."""
         try:
             signature = verify(query, self.known, opt=_opt_of(response))
         except NotAccepted as refused:

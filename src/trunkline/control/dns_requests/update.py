@@ -1,4 +1,4 @@
-"""Dynamic updates (RFC 2136): tools such as certbot change records of a zone, with a key that its document names.
+"""Dynamic updates (RFC 2136): tools such as certbot change records of a zone, with a key from the zone's `updates`.
 
 Each update is one write in the history, with the name of the key as its author. Clients only get a response code, so
 the log says why an update was refused.
@@ -48,12 +48,13 @@ REMEDIES = {
 
 
 class Updates:
-    """Answers updates. Log lines about refused updates are limited, because any client can cause them."""
+    """Answers dynamic updates. The rate of log lines about refusals is limited, because any client can cause them."""
 
     def __init__(self) -> None:
         self._limit = LogLimit()
         self._locks: WeakValueDictionary[str, asyncio.Lock] = WeakValueDictionary()
-        """A lock for each zone. Only one update of a zone waits for the store, so that no zone can fill the queue."""
+        """A lock for each zone. With it, only one update per zone waits for the store, so that a flood of updates for
+        one zone cannot hold up all other writes."""
 
     async def respond(self, node: Node, message: bytes, client: str) -> bytes:
         """The response to an update from this IP address. Waits until the engine answers with the new records."""
@@ -71,7 +72,7 @@ class Updates:
             self._warn(name, client, "it is not signed: give the client a key of `updates` of the zone")
             return error_response(message, Rcode.REFUSED)
         rcode = await self._apply(node, name, message, signature, client)
-        return signature.sign(error_response(message, rcode))
+        return signature.sign(error_response(message, rcode))  # a response without records, also for NOERROR
 
     async def _apply(self, node: Node, name: str, message: bytes, signature: Signature, client: str) -> Rcode:
         """Writes the changed records, and returns the response code."""
@@ -81,7 +82,7 @@ class Updates:
             async with self._locks.setdefault(name, asyncio.Lock()):
                 revision = await _write(node, name, message, signature.key.name, client, notes)
         except UpdateRefused as refused:
-            if refused.rcode in (Rcode.REFUSED, Rcode.NOTZONE):
+            if refused.rcode in (Rcode.REFUSED, Rcode.NOTZONE):  # unmet prerequisites are normal, and are not logged
                 self._warn(name, sender, str(refused))
             return refused.rcode
         except DocumentError as error:
@@ -109,21 +110,24 @@ class Updates:
 
 async def _write(node: Node, name: str, message: bytes, key: str, client: str, notes: list[str]) -> int:
     """Writes the records that the update changes, and returns the revision that has them. Raises UpdateRefused or
-    DocumentError. `notes` gets what the operator should know.
+    DocumentError. `key` is the name of the TSIG key. Remarks for the log are added to the list `notes`.
 
-    A message that arrives again gets the first result: clients repeat messages that are not answered soon.
+    If the same message arrives again, it is not executed twice, and gets the result of the first time. Clients repeat
+    messages that are not answered soon.
     """
     update = read_update(message)
 
-    def derive(present: Config) -> Draft:
-        zone, changed = _changed(present, name, update, key, _soa(node, name))
-        notes[:] = [f"ignored {record}" for record in changed.ignored]
+    def derive(config: Config) -> Draft:
+        zone, changed = _changed(config, name, update, key, _soa(node, name))
+        notes[:] = [f"ignored {record}" for record in changed.ignored]  # replaces the notes of an earlier attempt
         if zone is None:
             return Draft()
-        notes.extend(_gaps(present.changed([zone], (), present.revision), changed))
+        updated_config = config.changed([zone], (), config.revision)
+        notes.extend(_gaps(updated_config, changed))
         return Draft(put=[zone])
 
-    idempotency_key = IdempotencyKey.of(f"update {hashlib.sha256(message).hexdigest()[:48]}", message)
+    message_hash = hashlib.sha256(message).hexdigest()[:48]  # an idempotency key has at most 64 characters
+    idempotency_key = IdempotencyKey.of(f"update {message_hash}", message)
     change = Change(derive, f"dynamic update from {client}", idempotency_key=idempotency_key, revision_only=True)
     result = await submit(node, change, Principal(key, Role.OPERATOR))
     return result.revision
@@ -132,7 +136,7 @@ async def _write(node: Node, name: str, message: bytes, key: str, client: str, n
 def _changed(
     config: Config, name: str, update: UpdateMessage, key: str, soa: dns.rdata.Rdata | None
 ) -> tuple[Zone | None, ChangedRecords]:
-    """The zone after the update; None if it changes nothing."""
+    """Executes an update. Returns the updated zone, or None if nothing changes, and the changed records."""
     zone = config.zones.get(name)
     if zone is None:
         raise UpdateRefused(Rcode.NOTAUTH, f"zone {name} has just been deleted")
@@ -145,7 +149,8 @@ def _changed(
 
 
 def _gaps(config: Config, changed: ChangedRecords) -> Iterator[str]:
-    """A note on each name that loses its address because the new records make the name exist."""
+    """A note for each name that loses its address through the update: once a name or one below it has records, a
+    wildcard no longer answers for it."""
     gaps = (gap_at(to_text(name), config) for name, types in changed.sets.items() if types)
     yield from (str(gap.reason) for gap in gaps if gap)
 

@@ -27,7 +27,7 @@ class UpdateRefused(TrunklineError):
         self.rcode = rcode
 
 
-class _Head(NamedTuple):
+class _RecordHeader(NamedTuple):
     """The fields between the name and the data of a record."""
 
     type: int
@@ -37,16 +37,16 @@ class _Head(NamedTuple):
 
 
 def read_update(message: bytes) -> UpdateMessage:
-    """Raises UpdateRefused, or dnspython's errors for a message that cannot be parsed."""
+    """Parses and checks an update. Raises UpdateRefused, or an error of dnspython if the message cannot be parsed."""
     question = question_of(message)
-    zone_class = question[-2:]
+    zone_class = question[-2:]  # a question ends with the class
     if zone_class != RdataClass.IN.to_bytes(2):
         raise UpdateRefused(Rcode.NOTAUTH, "the zone is not of class IN")
     # The records are checked in wire format, because dnspython does not keep the TTL of records without data.
     parser = dns.wire.Parser(message, HEADER + len(question))
     prerequisite_count, update_count = struct.unpack_from("!HH", message, 6)  # PRCOUNT and UPCOUNT in the header
-    is_valid = all(_is_prerequisite(head) for head in _heads(parser, prerequisite_count))
-    is_valid = is_valid and all(_is_update(head) for head in _heads(parser, update_count))
+    is_valid = all(_is_prerequisite(header) for header in _record_headers(parser, prerequisite_count))
+    is_valid = is_valid and all(_is_update(header) for header in _record_headers(parser, update_count))
     if not is_valid:
         raise UpdateRefused(Rcode.FORMERR, "a record has a type, class, TTL or data that updates cannot have")
     update = dns.message.from_wire(message, keyring=False)
@@ -54,27 +54,30 @@ def read_update(message: bytes) -> UpdateMessage:
     return update
 
 
-def _heads(parser: dns.wire.Parser, count: int) -> Iterator[_Head]:
+def _record_headers(parser: dns.wire.Parser, count: int) -> Iterator[_RecordHeader]:
     for _ in range(count):
         parser.get_name(decompress=True)
-        head = _Head(*parser.get_struct("!HHIH"))
-        parser.get_bytes(head.length)
-        yield head
+        header = _RecordHeader(*parser.get_struct("!HHIH"))
+        parser.get_bytes(header.length)
+        yield header
 
 
-def _is_prerequisite(head: _Head) -> bool:
-    return head.ttl == 0 and (head.rdclass == RdataClass.IN or _is_without_data(head))
+def _is_prerequisite(header: _RecordHeader) -> bool:
+    """Whether a record is valid in the prerequisite section (RFC 2136 section 2.4)."""
+    return header.ttl == 0 and (header.rdclass == RdataClass.IN or _is_without_data(header))
 
 
-def _is_update(head: _Head) -> bool:
-    is_record = head.type != RdataType.NONE and not dns.rdatatype.is_metatype(RdataType.make(head.type))
-    match head.rdclass:
-        case RdataClass.IN:
-            return is_record
-        case RdataClass.NONE:
-            return is_record and head.ttl == 0
-    return head.ttl == 0 and _is_without_data(head) and (is_record or head.type == RdataType.ANY)
+def _is_update(header: _RecordHeader) -> bool:
+    """Whether a record is valid in the update section (RFC 2136 section 2.5)."""
+    is_data_type = header.type != RdataType.NONE and not dns.rdatatype.is_metatype(RdataType.make(header.type))
+    match header.rdclass:
+        case RdataClass.IN:  # adds a record
+            return is_data_type
+        case RdataClass.NONE:  # deletes a record
+            return is_data_type and header.ttl == 0
+    # Class ANY deletes a record set, or with the type ANY all records of a name.
+    return header.ttl == 0 and _is_without_data(header) and (is_data_type or header.type == RdataType.ANY)
 
 
-def _is_without_data(head: _Head) -> bool:
-    return head.rdclass in (RdataClass.ANY, RdataClass.NONE) and head.length == 0
+def _is_without_data(header: _RecordHeader) -> bool:
+    return header.rdclass in (RdataClass.ANY, RdataClass.NONE) and header.length == 0

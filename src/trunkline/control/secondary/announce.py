@@ -1,6 +1,6 @@
 """Sends NOTIFY (RFC 1996) to the secondary servers of a zone when its serial changes, so that they transfer it.
 
-Every node does so: a secondary server may know only some of them as primary servers.
+Every node sends NOTIFY, because a secondary server may know only some of the nodes as its primary servers.
 """
 
 from __future__ import annotations
@@ -53,15 +53,16 @@ RESPONSE_TIMEOUT = 1.0
 """Seconds that an attempt waits for the response."""
 
 MAX_ATTEMPTS_PER_SERVER = 100
-"""Simultaneous attempts for one server. The limit is per server, so that a silent server does not delay the others."""
+"""The most simultaneous attempts for one server. The limit is per server, so that a silent server does not delay
+others."""
 
 ATTEMPTS_UNTIL_LOGGED = 5
-"""Attempts without a response after which this is logged."""
+"""After this many attempts without success, a warning is logged."""
 
 
 @dataclass(slots=True)
 class _Announced:
-    """What a server is notified of. `failure` says why the server has not confirmed the notification."""
+    """The NOTIFY of one zone to one server. `sending` repeats it, and `failure` says why it is not confirmed yet."""
 
     soa: RecordSet
     key: TsigKey | None
@@ -89,67 +90,75 @@ class Announcements:
         self._node = node
         self._delays = delays
         self._destinations = destinations
-        self._known: dict[tuple[str, str], _Announced] = {}
+        self._announced: dict[tuple[str, str], _Announced] = {}
+        """The last NOTIFY, by the name of the zone and the secondary server."""
         self._slots: defaultdict[str, asyncio.Semaphore] = defaultdict(
             partial(asyncio.Semaphore, MAX_ATTEMPTS_PER_SERVER)
         )
 
     @cached_property
     def _sources(self) -> Sources:
-        """The addresses of the node, which are known when it has opened its ports."""
+        """Selects source addresses. It is created late, because the node knows its addresses only after it has opened
+        its ports."""
         return Sources(self._node.known_addresses, self._destinations)
 
     def failures(self, zone: Zone) -> Mapping[str, Reason]:
         """The secondary servers of a zone that have not confirmed its current serial, and why."""
         failures = {}
         for server in zone.secondaries:
-            announced = self._known.get((zone.name, server))
+            announced = self._announced.get((zone.name, server))
             if announced and announced.failure:
                 failures[server] = announced.failure
         return failures
 
     async def run(self) -> None:
-        """Runs until cancelled. After a start all servers are notified, because it is not known what they have."""
-        self._known = {}
-        followed: Compiled | None = None
+        """Runs until cancelled. At the start all servers are notified, because their serials are not known."""
+        self._announced = {}
+        last_compiled: Compiled | None = None
         async with asyncio.TaskGroup() as group:
             while True:
                 changes = self._node.changes
                 with suppress(NotReady):
                     compiled = self._node.published.compiled
-                    if followed is None or compiled.snapshot.zones is not followed.snapshot.zones:
+                    if last_compiled is None or compiled.snapshot.zones is not last_compiled.snapshot.zones:
                         self._follow(compiled, group)
-                        followed = compiled
+                        last_compiled = compiled
                 await self._node.wait_for_change(changes, LAST_DELAY)
 
     def _follow(self, compiled: Compiled, group: asyncio.TaskGroup) -> None:
-        """Notifies the servers of zones that have another SOA record now."""
-        before = self._known
-        self._known = {}
+        """Notifies the secondary servers of each zone whose SOA record has changed, and cancels outdated
+        notifications."""
+        former_announcements = self._announced
+        self._announced = {}
         for zone in compiled.config.zones.values():
             records = compiled.snapshot.zones.get(text_to_wire(zone.name)) if zone.secondaries else None
             try:
                 if records:
-                    self._follow_zone(zone, records, before, group)
+                    self._follow_zone(zone, records, former_announcements, group)
             except Exception as error:
                 note_internal_error(f"NOTIFY for zone {zone.name}", error)
-        for obsolete in before.values():
+        for obsolete in former_announcements.values():
             if obsolete.sending:
                 obsolete.sending.cancel()
 
     def _follow_zone(
-        self, zone: Zone, records: ZoneRecords, before: dict[tuple[str, str], _Announced], group: asyncio.TaskGroup
+        self,
+        zone: Zone,
+        records: ZoneRecords,
+        former_announcements: dict[tuple[str, str], _Announced],
+        group: asyncio.TaskGroup,
     ) -> None:
-        """Notifies the servers of a zone. An announcement that is already in `before` is taken from there instead."""
+        """Notifies the secondary servers of a zone. If `former_announcements` has one for the same SOA record and key,
+        it is removed from there and kept, so that the caller does not cancel it."""
         soa = next(record_set for record_set in records.names[records.origin] if record_set.type == RdataType.SOA)
         for server in zone.secondaries:
-            known = before.get((zone.name, server))
-            if known and (known.soa, known.key) == (soa, zone.tsig):
-                del before[zone.name, server]
+            announced = former_announcements.get((zone.name, server))
+            if announced and (announced.soa, announced.key) == (soa, zone.tsig):
+                del former_announcements[zone.name, server]
             else:
-                known = _Announced(soa, zone.tsig, failure=known.failure if known else None)
-                known.sending = group.create_task(self._notify(zone.name, server, known))
-            self._known[zone.name, server] = known
+                announced = _Announced(soa, zone.tsig, failure=announced.failure if announced else None)
+                announced.sending = group.create_task(self._notify(zone.name, server, announced))
+            self._announced[zone.name, server] = announced
 
     async def _notify(self, zone: str, server: str, announced: _Announced) -> None:
         """Repeats NOTIFY until the server has confirmed the serial, even if the server refuses the message.
@@ -164,18 +173,18 @@ class Announcements:
             except Exception as error:
                 has_responded = False
                 failure = note_internal_error(f"NOTIFY for zone {zone} to {server}", error)
-            before = announced.failure
+            former_failure = announced.failure
             announced.failure = failure
             if not failure:
-                if before:
+                if former_failure:
                     log.info(f"zone {zone}: {server} has confirmed the new serial")
                 return
-            if attempt == ATTEMPTS_UNTIL_LOGGED or (has_responded and failure != before):
+            if attempt == ATTEMPTS_UNTIL_LOGGED or (has_responded and failure != former_failure):
                 log.warning(str(Reason("secondary_not_notified", zone=zone, server=server, cause=failure)))
             await asyncio.sleep(delay)
 
     async def _send(self, message: bytes, server: str) -> _Result:
-        """Sends the message from one source address after the other, until the server accepts it."""
+        """Sends the message from each source address in turn, until the server accepts it."""
         results = []
         for target in self._sources.targets(server):
             result = await _send_to(target, message)
@@ -183,8 +192,10 @@ class Announcements:
                 self._sources.accepted(target)
                 return result
             results.append(result)
-        # A refusal of one source address proves nothing: the message from the right address may just have been lost.
-        return _Result(all(result.has_responded for result in results), results[0].failure)
+        # The server counts as refusing only if it has responded to every source address. Otherwise the message from the
+        # address that it accepts may just have been lost.
+        has_responded = all(result.has_responded for result in results)
+        return _Result(has_responded, results[0].failure)
 
 
 async def _send_to(target: Target, message: bytes) -> _Result:
@@ -193,7 +204,7 @@ async def _send_to(target: Target, message: bytes) -> _Result:
     except (OSError, CannotProbe) as error:
         return _Result(has_responded=False, failure=reason_of_failure(error))
     response = reply.payload
-    if response is None or len(response) < HEADER or response[:2] != message[:2]:
+    if response is None or len(response) < HEADER or response[:2] != message[:2]:  # the first two bytes are the ID
         return _Result(has_responded=response is not None, failure=Reason("no_answer", seconds=int(RESPONSE_TIMEOUT)))
     rcode = Rcode(rcode_of(response))
     if rcode != Rcode.NOERROR:

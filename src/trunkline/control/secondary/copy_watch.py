@@ -1,5 +1,7 @@
-"""Compares the serials that secondary servers answer with the serials of the nodes, and reports servers that keep an
-older copy of a zone: they may have confirmed a NOTIFY, but transferred nothing."""
+"""Checks that secondary servers have the current serial of each zone, and reports servers that keep an older copy.
+
+A confirmed NOTIFY is no proof, because the transfer that follows it may fail.
+"""
 
 from __future__ import annotations
 
@@ -34,19 +36,19 @@ from trunkline.snapshot.compile import Compiled
 from trunkline.snapshot.zone import serial_in
 
 LATE_AFTER = 180.0
-"""Seconds that a secondary server has for a transfer. Most take one or two."""
+"""Seconds that a secondary server may take to transfer a changed zone. Most need only one or two seconds."""
 
 RESPONSE_TIMEOUT = 2.0
 """Seconds that a query waits for the response."""
 
 MAX_SERVERS_AT_ONCE = 50
-"""Servers that are queried at the same time."""
+"""The most servers that are queried at the same time."""
 
 PROBLEM = "zone_copies"
 
 
 class Copy(NamedTuple):
-    """A zone at a secondary server. The server is named as in the zone's document."""
+    """A zone at a secondary server. `server` is written as in `secondaries` of the zone's document."""
 
     zone: str
     server: str
@@ -54,21 +56,22 @@ class Copy(NamedTuple):
 
 @dataclass(slots=True)
 class _Awaited:
-    """The serial that a server should get within LATE_AFTER from `since`, a monotonic time."""
+    """A serial that a server has not confirmed yet. It is due LATE_AFTER seconds after the monotonic time `since`."""
 
     serial: int
     since: float
     problem: Reason | None = None
-    """What the last comparison has found."""
+    """The problem that the last comparison found, if any."""
     was_ahead: bool = False
-    """Whether an earlier comparison found the server's serial ahead, so that the zone was to get a higher one."""
+    """Whether an earlier comparison found a higher serial at the server, and planned to increase the zone's serial."""
 
 
 class CopyWatch(Loop):
-    """Queries each server once after each change of a zone, and then until it has the new serial.
+    """Queries each secondary server some time after a change of its zone, and repeats that until it has the new serial.
 
-    A server may have a higher serial than the nodes, from another primary or from before the documents were restored.
-    The zone then gets a serial above the server's, but only once: a server that gets ahead again has other sources too.
+    A server may have a higher serial than the nodes, from another primary or from before a backup was restored here. It
+    would then never transfer the zone, so the zone gets a serial above the server's. This is done only once: if the
+    server gets ahead again, it must be getting the zone from elsewhere too.
     """
 
     name = "zone_copies"
@@ -81,10 +84,12 @@ class CopyWatch(Loop):
         self._node = node
         self._sources = Sources(node.known_addresses, destinations)
         self._confirmed: dict[Copy, int] = {}
+        """This node's serial at the time when each copy was last found to be up to date."""
         self._awaited: dict[Copy, _Awaited] = {}
         self._exceeded: set[Copy] = set()
+        """The copies for which the zone's serial has already been increased once."""
         self._to_exceed: dict[Copy, int] = {}
-        """The higher serials that the current step has found."""
+        """The serials of the copies that the current step has found to be ahead of the nodes."""
 
     async def step(self, now: Now) -> Outcome:
         """Queries the servers that are due, and reports what is wrong."""
@@ -119,8 +124,8 @@ class CopyWatch(Loop):
         self._awaited = {}
 
     async def _compare_at(self, server: str, zones: Sequence[str], slots: asyncio.Semaphore, now: Now) -> None:
-        """Compares the zones of a server, and stops if it fails to respond. That is not reported here: such a server
-        confirms no NOTIFY, so the status of the zone already shows it."""
+        """Compares the serials of these zones at one server, and stops if the server does not respond. A silent server
+        is not reported here: it confirms no NOTIFY either, so the status of the zone already shows it."""
         async with slots:
             try:
                 for zone in zones:
@@ -137,39 +142,40 @@ class CopyWatch(Loop):
         records = self._node.published.compiled.snapshot.zones.get(text_to_wire(zone))
         if records is None:  # deleted meanwhile
             return
-        answered = serial_in(records)
+        own_serial = serial_in(records)
         rrsets = {rrset.rdtype: rrset for rrset in response.answer}
         if RdataType.SOA not in rrsets:
             rcode = dns.rcode.to_text(response.rcode())
             awaited.problem = Reason("copy_missing", zone=zone, server=server, rcode=rcode)
             return
         serial = int(rrsets[RdataType.SOA][0].serial)
-        if serial == answered or RdataType.RRSIG in rrsets:  # a server that signs its copy has serials of its own
-            self._confirmed[copy] = answered
+        if serial == own_serial or RdataType.RRSIG in rrsets:  # a server that signs its copy has serials of its own
+            self._confirmed[copy] = own_serial
             del self._awaited[copy]
             return
-        newest = await asyncio.to_thread(_newest_serial, self._node.config, zone)
-        if is_newer(serial, newest):
-            awaited.problem = await self._note_ahead(copy, serial, newest)
+        newest_serial = await asyncio.to_thread(_newest_serial, self._node.config, zone)
+        if is_newer(serial, newest_serial):
+            awaited.problem = await self._note_ahead(copy, serial, newest_serial)
         elif is_newer(awaited.serial, serial):
-            awaited.problem = Reason("copy_behind", zone=zone, server=server, serial=serial, present=answered)
-        else:  # the server has followed, and the zone has changed again
-            self._awaited[copy] = _Awaited(answered, now.monotonic)
+            awaited.problem = Reason("copy_behind", zone=zone, server=server, serial=serial, present=own_serial)
+        else:  # the server has the awaited serial, but the zone has changed again since
+            self._awaited[copy] = _Awaited(own_serial, now.monotonic)
 
-    async def _note_ahead(self, copy: Copy, serial: int, newest: int) -> Reason:
-        """Plans to exceed the serial of a server, if that may help. Returns the problem to report."""
+    async def _note_ahead(self, copy: Copy, serial: int, newest_serial: int) -> Reason:
+        """Handles a server whose `serial` is ahead of the nodes. Plans to give the zone a higher serial, unless that
+        was done before. Returns the problem to report."""
         zone, server = copy
         awaited = self._awaited[copy]
         if copy not in self._exceeded and await self._has_serial_over_tcp(copy, serial):
             self._to_exceed[copy] = serial
-            if not awaited.was_ahead:  # if it was, the attempt to write a higher serial has failed
+            if not awaited.was_ahead:  # otherwise an earlier attempt to write the higher serial has failed
                 awaited.was_ahead = True
                 return Reason("copy_behind", zone=zone, server=server, serial=serial, present=_next_serial(serial))
-        return Reason("copy_ahead", zone=zone, server=server, serial=serial, present=newest)
+        return Reason("copy_ahead", zone=zone, server=server, serial=serial, present=newest_serial)
 
     async def _has_serial_over_tcp(self, copy: Copy, serial: int) -> bool:
-        """Whether the server confirms its serial. A response over UDP can be forged."""
-        primary = Primary(next(self._sources.targets(copy.server)), None)
+        """Whether the server returns the same serial over TCP. This is checked because a UDP response can be forged."""
+        primary = Primary(next(self._sources.targets(copy.server)), key=None)
         try:
             return await serial_at(primary, copy.zone) == serial
         except TransferFailed as error:
@@ -180,14 +186,18 @@ class CopyWatch(Loop):
         """The change that gives each zone a higher serial than the servers that are ahead."""
         config = self._node.config
         revision = config.revision + config.serial_skip.skipped
-        highest: dict[str, KeptSerial] = {}
+        kept_serials: dict[str, KeptSerial] = {}
         reasons = {}
         for (zone, server), serial in self._to_exceed.items():
-            current = highest[zone].serial if zone in highest else await asyncio.to_thread(_newest_serial, config, zone)
-            if is_newer(serial, current):
-                highest[zone] = KeptSerial(name=zone, serial=serial, after=revision)
+            if zone in kept_serials:  # another server of this zone is ahead too
+                highest_serial = kept_serials[zone].serial
+            else:
+                highest_serial = await asyncio.to_thread(_newest_serial, config, zone)
+            if is_newer(serial, highest_serial):
+                kept_serials[zone] = KeptSerial(name=zone, serial=serial, after=revision)
                 reasons[zone] = f"{server} has serial {serial}"
-        return DerivedChange(config, "; ".join(islice(reasons.values(), MAX_NAMED_ZONES)), list(highest.values()))
+        reason = "; ".join(islice(reasons.values(), MAX_NAMED_ZONES))
+        return DerivedChange(config, reason, list(kept_serials.values()))
 
     def _note_exceeded(self) -> None:
         for copy, serial in self._to_exceed.items():
@@ -195,7 +205,7 @@ class CopyWatch(Loop):
             self._awaited[copy].serial = _next_serial(serial)
 
     async def _query(self, server: str, zone: str) -> dns.message.Message | None:
-        """The response to a query for the SOA record; None if there is none."""
+        """Queries a server for the SOA record of a zone. Returns None if no valid response arrives."""
         query = dns.message.make_query(zone, RdataType.SOA, flags=0, want_dnssec=True)
         for target in self._sources.targets(server):
             try:
@@ -209,7 +219,7 @@ class CopyWatch(Loop):
 
 
 def _copies(compiled: Compiled) -> Iterator[tuple[Copy, int]]:
-    """The serials that this node answers, for each secondary server."""
+    """Each pair of a zone and one of its secondary servers, with the serial that this node answers for the zone."""
     for zone in compiled.config.zones.values():
         if zone.secondaries and (records := compiled.snapshot.zones.get(text_to_wire(zone.name))):
             for server in zone.secondaries:

@@ -1,5 +1,5 @@
-"""Queries to a primary server over TCP, signed if there is a key: for a serial, and for zone transfers, whole (AXFR,
-RFC 5936) or only the changes since a serial (IXFR, RFC 1995)."""
+"""Queries a primary server over TCP for the serial of a zone, for the whole zone (AXFR, RFC 5936), or for the changes
+since a serial (IXFR, RFC 1995). The queries are signed if the zone has a key."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ class TransferFailed(Exception):
 
 @dataclass(frozen=True, slots=True)
 class Primary:
-    """A primary server of a zone, with the key for it."""
+    """A primary server of a zone, and the key that signs the queries to it."""
 
     target: Target
     key: TsigKey | None
@@ -76,10 +76,11 @@ async def serial_at(primary: Primary, zone: str) -> int:
 
 
 async def transfer(primary: Primary, zone: Zone, *, whole: bool) -> tuple[RecordSet, ...]:
-    """The current records at a primary server. Raises TransferFailed.
+    """Transfers a zone from a primary server, and returns all its current records. Raises TransferFailed.
 
-    Without `whole`, only the changes since the records of `zone` are requested. If the server does not have them, it
-    sends the whole zone. If it does not support IXFR, a request for the whole zone follows.
+    Unless `whole` is set, this requests only the changes since the serial of `zone`. A server that no longer has those
+    changes sends the whole zone instead. If the request fails, for example because the server does not support IXFR,
+    the whole zone is requested.
     """
     if not whole and zone.soa_serial:  # dnspython cannot request the changes since serial 0
         try:
@@ -96,26 +97,27 @@ async def _transfer(primary: Primary, zone: Zone, *, whole: bool) -> tuple[Recor
     type_ = RdataType.AXFR if whole else RdataType.IXFR
     with dns.xfr.Inbound(received, type_, serial) as inbound:
         async with responses(primary, query) as messages:
-            context = None
+            tsig_context = None
             is_complete = False
             while not is_complete:
                 wire = await messages.next()
-                response, is_complete = await asyncio.to_thread(_process_message, inbound, query, wire, context)
-                context = response.tsig_ctx
+                response, is_complete = await asyncio.to_thread(_process_message, inbound, query, wire, tsig_context)
+                tsig_context = response.tsig_ctx
             require_signature(primary, response)
     return await asyncio.to_thread(received.record_sets)
 
 
 def _process_message(
-    inbound: dns.xfr.Inbound, query: dns.message.Message, wire: bytes, context: object
+    inbound: dns.xfr.Inbound, query: dns.message.Message, wire: bytes, tsig_context: object
 ) -> tuple[dns.message.Message, bool]:
-    """Applies one message, which may have thousands of records. Returns it parsed, and whether it is the last one."""
+    """Parses one message of a transfer and applies its records, of which there may be thousands. Returns the parsed
+    message, and whether the transfer is complete."""
     response = dns.message.from_wire(
         wire,
         keyring=query.keyring,
         request_mac=query.mac,
         xfr=True,
-        tsig_ctx=context,  # type: ignore[arg-type]
+        tsig_ctx=tsig_context,  # type: ignore[arg-type]
         multi=True,
         one_rr_per_rrset=True,
     )
@@ -136,7 +138,8 @@ def require_signature(primary: Primary, response: dns.message.Message) -> None:
 
 @asynccontextmanager
 async def responses(primary: Primary, query: dns.message.Message) -> AsyncIterator[Messages]:
-    """Sends the query, and yields the messages of the response. Every failure in the context becomes TransferFailed."""
+    """A context in which the query has been sent, and the messages of the response can be read. Any error inside the
+    context, including the caller's, is raised as TransferFailed."""
     target = primary.target
     try:
         async with asyncio.timeout(TRANSFER_TIMEOUT):
@@ -160,34 +163,35 @@ async def responses(primary: Primary, query: dns.message.Message) -> AsyncIterat
         raise TransferFailed(reason_of_failure(error)) from error
     except (dns.tsig.PeerError, dns.message.UnknownTSIGKey, dns.tsig.BadSignature) as error:
         raise TransferFailed(Reason("transfer_key_refused", error=str(error))) from error
-    except Exception as error:  # dnspython raises many kinds for invalid data
+    except Exception as error:  # dnspython raises many kinds of exceptions for invalid data
         raise TransferFailed(Reason("transfer_invalid", error=str(error) or type(error).__name__)) from error
 
 
 class Messages:
     """The DNS messages that arrive over a connection.
 
-    They are received as fast as the server sends them, however long their processing takes: Knot DNS closes connections
-    that do not accept data for half a second.
+    They are read from the socket as fast as the server sends them, and buffered until they are processed. That is
+    needed because Knot DNS closes a connection that accepts no data for half a second.
     """
 
     def __init__(self, connection: Connection) -> None:
         self._connection = connection
         self._data = bytearray()
-        self._received = 0
+        self._received_bytes = 0
         self._changed = asyncio.Event()
         self._failure: TransferFailed | OSError | None = None
 
     async def receive(self) -> None:
-        """Receives data until it is cancelled or fails. `next` raises the failure after the last complete message."""
+        """Fills the buffer until cancelled or until the connection fails. `next` raises such a failure only after it
+        has returned all complete messages."""
         try:
             while True:
                 async with asyncio.timeout(SILENCE_TIMEOUT):
                     data = await self._connection.read()
                 if not data:
                     raise TransferFailed(Reason("connection_closed"))
-                self._received += len(data)
-                if self._received > MAX_MEGABYTES * 1_000_000:
+                self._received_bytes += len(data)
+                if self._received_bytes > MAX_MEGABYTES * 1_000_000:
                     raise TransferFailed(Reason("transfer_too_large", limit=MAX_MEGABYTES))
                 self._data += data
                 self._changed.set()

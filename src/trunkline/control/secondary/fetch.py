@@ -34,11 +34,12 @@ class PrimaryServers:
         self._sources = Sources(node.known_addresses, destinations)
 
     async def records(self, zone: Zone, known_serial: int | None) -> tuple[str, tuple[RecordSet, ...] | None]:
-        """The first server that has the zone, and its records. The records are None if it has `known_serial`.
+        """Tries the zone's primary servers in order. Returns the first that has the zone, and its records. The records
+        are None if the server's serial is still `known_serial`.
 
         Raises TransferFailed if no server has the zone with that serial or a higher one.
         """
-        failures: dict[tuple[str, Reason], Reason] = {}
+        failures: dict[tuple[str, Reason], Reason] = {}  # the key lists each cause only once per server
         for primary in self._primaries_of(zone):
             try:
                 records = await _newer_records(primary, zone, known_serial)
@@ -71,58 +72,59 @@ async def retransfer(
     if not zone.primaries:
         raise _refusal(name, Reason("no_primaries"))
     try:
-        server, records = await PrimaryServers(node, destinations).records(zone, None)
-        updated = await write_records(node, zone, records or (), server, by=by, why=why)
+        server, records = await PrimaryServers(node, destinations).records(zone, known_serial=None)
+        updated_zone = await write_records(node, zone, records or (), server, by=by, why=why)
     except TransferFailed as failure:
         raise _refusal(name, reason_of(failure)) from None
     return Retransferred(
         zone=name,
         server=server,
-        serial=updated.soa_serial or 0,
-        record_sets=len(updated.records),
+        serial=updated_zone.soa_serial or 0,
+        record_sets=len(updated_zone.records),
         serial_before=zone.soa_serial,
-        changed=updated is not zone,
+        changed=updated_zone is not zone,
         revision=node.config.revision,
     )
 
 
 def not_transferred(zone: Zone, causes: Iterable[Reason]) -> Reason:
-    """Why the node answers from the zone's last records, or not at all."""
+    """The problem that a zone could not be transferred. The node keeps answering from the last records, if it has
+    any."""
     code = "zone_not_transferred" if zone.records else "zone_never_transferred"
     return Reason(code, zone=zone.name, causes=tuple(causes))
 
 
 async def write_records(
-    node: Node, before: Zone, records: tuple[RecordSet, ...], server: str, *, by: Principal = AUTHOR, why: str = ""
+    node: Node, zone: Zone, records: tuple[RecordSet, ...], server: str, *, by: Principal = AUTHOR, why: str = ""
 ) -> Zone:
-    """Writes the records from that server unless they are the same, and returns the zone with them. `by` and `why` are
-    for the history.
+    """Stores the `records` that were transferred from `server`, unless `zone` has the same records. Returns the zone
+    with the records. `by` and `why` appear in the history.
 
-    Raises TransferFailed if the records do not fit the other documents, and Conflict if the zone's primary servers
-    have changed meanwhile.
+    Raises TransferFailed if the records conflict with other documents. Raises Conflict if the zone was deleted during
+    the transfer, or its primary servers or key were changed.
     """
-    updated = await asyncio.to_thread(_changed, before, records)
-    if updated is None:
-        return before
-    serial = updated.soa_serial
-    if not updated.dnssec and updated.contents.has(updated.contents.origin, RdataType.DNSKEY):
-        raise TransferFailed(Reason("zone_signed_at_primary", zone=updated.name, server=server))
+    updated_zone = await asyncio.to_thread(_changed, zone, records)
+    if updated_zone is None:
+        return zone
+    serial = updated_zone.soa_serial
+    if not updated_zone.dnssec and updated_zone.contents.has(updated_zone.contents.origin, RdataType.DNSKEY):
+        raise TransferFailed(Reason("zone_signed_at_primary", zone=updated_zone.name, server=server))
 
-    def derive(present: Config) -> Draft:
-        stored = present.zones.get(before.name)
-        if stored is None or source_of(stored) != source_of(before):
-            raise Conflict(Reason("zone_changed_meanwhile", zone=before.name))
-        return Draft(put=[updated if stored is before else with_records(stored, records)])
+    def derive(config: Config) -> Draft:
+        stored_zone = config.zones.get(zone.name)
+        if stored_zone is None or source_of(stored_zone) != source_of(zone):
+            raise Conflict(Reason("zone_changed_meanwhile", zone=zone.name))
+        return Draft(put=[updated_zone if stored_zone is zone else with_records(stored_zone, records)])
 
-    origin = f"serial {serial} from {server}"
+    description = f"serial {serial} from {server}"
     try:
-        await submit(node, Change(derive, reason=f"{origin}: {why}" if why else origin), by)
+        await submit(node, Change(derive, reason=f"{description}: {why}" if why else description), by)
     except DocumentError as error:
-        cause = _describe(error.problems[0], updated)
+        cause = _describe(error.problems[0], updated_zone)
         raise TransferFailed(
-            Reason("zone_transfer_unusable", zone=updated.name, serial=serial, server=server, cause=cause)
+            Reason("zone_transfer_unusable", zone=updated_zone.name, serial=serial, server=server, cause=cause)
         ) from None
-    return node.config.zones.get(updated.name, updated)
+    return node.config.zones.get(updated_zone.name, updated_zone)
 
 
 async def _newer_records(primary: Primary, zone: Zone, known_serial: int | None) -> tuple[RecordSet, ...] | None:
@@ -145,16 +147,17 @@ def _changed(zone: Zone, records: tuple[RecordSet, ...]) -> Zone | None:
 
 
 def source_of(zone: Zone) -> object:
-    """Where the records of a zone come from. Other servers or another key may give other records."""
+    """What determines where the records of a zone come from: its primary servers and its key. If either changes, the
+    same serial may stand for other records."""
     return zone.primaries, zone.tsig
 
 
 def _describe(problem: Problem, zone: Zone) -> Reason:
-    """The problem with the name of the record set or document that has it."""
+    """The reason of a validation problem, prefixed with the record set or document in which it was found."""
     kind, _, name = problem.place.partition(" ")
     source = Reason("document", kind=kind, name=name)
     field, *indexes = problem.field.split(".")
-    if name == zone.name and field == "records" and indexes:
+    if name == zone.name and field == "records" and indexes:  # the field is like "records.17.data"
         record = zone.records[int(indexes[0])]
         source = Reason("text", text=f"{record.name} {record.type}")
     return Reason("problem_of_record", place=source, problem=problem.reason)

@@ -1,7 +1,8 @@
 """Follows the primary servers of all secondary zones, and writes their records to the documents.
 
-One node of a cluster does so, and the others get the records with the documents. Each new serial is one write in the
-history. If a zone cannot be transferred or is invalid, its last records stay, and a problem of the node says why.
+Only one node of a cluster does so, and the others get the records with the documents. That node regularly *compares*
+each zone: it checks whether a primary server has a newer serial. Each new serial is one write in the history. If a zone
+cannot be transferred or is invalid, it keeps its last records, and the node reports a problem.
 """
 
 from __future__ import annotations
@@ -30,7 +31,8 @@ CHECK_INTERVAL = 1.0
 """Seconds between checks whether a zone is due."""
 
 MIN_CHECK_INTERVAL = 0.2
-"""Minimum seconds between these checks, also after a NOTIFY. This limits the work that forged messages can cause."""
+"""The least seconds between two checks whether a zone is due, even after a NOTIFY. This limits the work that forged
+NOTIFY messages can cause."""
 
 MIN_REFRESH = 5
 """Minimum seconds between two comparisons of a zone, whatever its SOA record says."""
@@ -39,33 +41,33 @@ MAX_REFRESH = 50
 """Maximum seconds between two comparisons of a zone, so that a change arrives within a minute."""
 
 MAX_ZONES_PER_PRIMARY = 8
-"""Zones with the same primary servers that are compared or transferred at the same time. Other zones do not wait for a
-server that does not respond."""
+"""The most zones with the same primary servers that are compared or transferred at the same time. The limit is per set
+of servers, so that a silent server does not delay the zones of other servers."""
 
 PROBLEM = "zone_transfer"
 
 MAX_NAMED_ZONES = 5
-"""Zones whose problem is named. The others are only counted."""
+"""The most zones that a problem names. Further zones are only counted."""
 
 
 @dataclass(slots=True)
 class _Followed:
-    """A zone and when it is due.
-
-    whole        its records did not come from a transfer, so the whole zone is requested
-    is_notified  a primary server has sent NOTIFY since the last comparison began
-    """
+    """The state of one secondary zone."""
 
     zone: Zone
     due: float
+    """The monotonic time of the next comparison."""
     whole: bool = False
+    """Whether to request the whole zone, because the stored records did not come from these primary servers."""
     is_running: bool = False
     is_notified: bool = False
+    """Whether a primary server has sent NOTIFY since the last comparison began."""
     problem: Reason | None = None
 
 
 class SecondaryZones:
-    """Follows the secondary zones while `is_responsible` is true, as it is at only one node. `clock` is monotonic."""
+    """Follows the secondary zones while `is_responsible` returns True, which it does on only one node of a cluster.
+    `clock` must be monotonic."""
 
     def __init__(
         self,
@@ -111,6 +113,7 @@ class SecondaryZones:
         await asyncio.gather(*map(self._refresh, self._take_due()))
 
     def _take_due(self) -> Sequence[_Followed]:
+        """The zones that are due for a comparison. They are marked as running."""
         if not (self._node.documents.has_documents and self._is_responsible()):
             self._zones = None
             self._followed = {}
@@ -119,38 +122,39 @@ class SecondaryZones:
         zones = self._node.config.zones
         if zones is not self._zones:
             self._note(zones)
-        due = [
+        due_zones = [
             followed
             for followed in self._followed.values()
             if followed.due <= self._clock() and not followed.is_running
         ]
-        for followed in due:
+        for followed in due_zones:
             followed.is_running = True
-        return due
+        return due_zones
 
     def _note(self, zones: Mapping[str, Zone]) -> None:
-        """Follows changed documents. A zone that an operator changed is compared at once, and transferred whole."""
+        """Updates the followed zones after the documents have changed. A zone whose source or records an operator has
+        changed is transferred at once, and whole."""
         is_start = self._zones is None
-        before = self._followed
+        formerly_followed = self._followed
         self._zones = zones
         self._followed = {}
         for name, zone in zones.items():
             if not zone.primaries:
                 continue
-            known = before.get(name)
-            if known is None or source_of(known.zone) != source_of(zone):
-                known = _Followed(zone, self._clock(), whole=not is_start)
-            elif not known.is_running and not _has_same_records(known.zone, zone):
-                known.whole = True
-                known.due = self._clock()
-            known.zone = zone
-            self._followed[name] = known
+            followed = formerly_followed.get(name)
+            if followed is None or source_of(followed.zone) != source_of(zone):
+                followed = _Followed(zone, self._clock(), whole=not is_start)
+            elif not followed.is_running and not _has_same_records(followed.zone, zone):
+                followed.whole = True
+                followed.due = self._clock()
+            followed.zone = zone
+            self._followed[name] = followed
         self._report()
 
     async def _refresh(self, followed: _Followed) -> None:
         async with self._slots[followed.zone.primaries]:
             followed.is_notified = False
-            wait = 0
+            forced_delay = 0
             try:
                 await self._update(followed)
                 followed.problem = None
@@ -158,20 +162,20 @@ class SecondaryZones:
                 followed.problem = reason_of(failure)
             except Conflict as conflict:
                 log.info(f"zone {followed.zone.name} not written: {conflict}")
-            except TrunklineError as error:  # the store cannot be written, which it reports itself
+            except TrunklineError as error:  # the store cannot be written; the node reports that problem separately
                 log.warning(f"zone {followed.zone.name} not written: {error}")
             except Exception as error:
                 cause = note_internal_error(f"the transfer of zone {followed.zone.name}", error)
                 followed.problem = not_transferred(followed.zone, [cause])
-                wait = MAX_REFRESH
+                forced_delay = MAX_REFRESH
         followed.due = self._clock()
         if not followed.is_notified:
-            followed.due += wait or next_check(followed.zone, failed=followed.problem is not None)
+            followed.due += forced_delay or next_check(followed.zone, failed=followed.problem is not None)
         followed.is_running = False
         self._report()
 
     async def _update(self, followed: _Followed) -> None:
-        """Transfers the zone from the first primary server that has it, if that has a newer serial."""
+        """Transfers and stores the zone, if the first primary server that has it has a newer serial."""
         known_serial = None if followed.whole else followed.zone.soa_serial
         server, records = await self._primaries.records(followed.zone, known_serial)
         if records is not None:
@@ -194,8 +198,8 @@ def next_check(zone: Zone, *, failed: bool) -> int:
     if soa is None:
         return MIN_REFRESH
     rdata = soa.rdatas[0]
-    wanted = rdata.retry if failed else rdata.refresh  # type: ignore[attr-defined]
-    return min(max(wanted, MIN_REFRESH), MAX_REFRESH)
+    soa_interval = rdata.retry if failed else rdata.refresh  # type: ignore[attr-defined]
+    return min(max(soa_interval, MIN_REFRESH), MAX_REFRESH)
 
 
 def summarize(reasons: Sequence[Reason]) -> Reason | None:
@@ -204,5 +208,5 @@ def summarize(reasons: Sequence[Reason]) -> Reason | None:
         return None
     if len(reasons) == 1:
         return reasons[0]
-    unnamed = reasons[MAX_NAMED_ZONES:]
-    return Reason("zones_not_transferred", causes=tuple(reasons[:MAX_NAMED_ZONES]), more=len(unnamed) or None)
+    unnamed_reasons = reasons[MAX_NAMED_ZONES:]
+    return Reason("zones_not_transferred", causes=tuple(reasons[:MAX_NAMED_ZONES]), more=len(unnamed_reasons) or None)

@@ -1,6 +1,6 @@
-"""The records of a zone during a transfer, as dnspython changes them.
+"""The records of a zone during a transfer, behind the transaction interface through which dnspython changes them.
 
-Only changed record sets are copied: a few changes of a large zone take little time.
+Only the changed record sets are copied, so that a small change of a large zone takes little time.
 """
 
 from __future__ import annotations
@@ -30,7 +30,8 @@ class ReceivedZone(TransactionManager):
         self.is_whole = whole
         self.origin = zone.contents.origin
         self.changed: Mapping[Key, Mapping[RdataType, Rdataset]] = {}
-        """The changed record sets; a deleted set is empty. Each is divided by covered type, which matters for RRSIG."""
+        """The changed record sets; a deleted set is empty. dnspython keeps one Rdataset for each type that an RRSIG
+        record covers, so each set maps covered types to Rdatasets. Sets of other types have a single entry."""
 
     def writer(self, replacement: bool = False) -> Transaction:
         """See TransactionManager."""
@@ -38,48 +39,51 @@ class ReceivedZone(TransactionManager):
 
     def origin_information(self) -> tuple[dns.name.Name, bool, dns.name.Name]:
         """See TransactionManager."""
-        return self.origin, False, self.origin
+        return self.origin, False, self.origin  # False: names stay absolute
 
     def get_class(self) -> dns.rdataclass.RdataClass:
         """See TransactionManager."""
         return dns.rdataclass.IN
 
     def present(self, key: Key) -> dict[RdataType, Rdataset]:
-        """A record set before the transfer, divided as in `changed`."""
+        """A record set as it was before the transfer, in the form that `changed` uses."""
         name, type_ = key
         record_set = self._zone.contents.sets.get(name, {}).get(type_)
         if record_set is None:
             return {}
-        divided: dict[RdataType, Rdataset] = {}
+        by_covered_type: dict[RdataType, Rdataset] = {}
         for rdata in record_set.rdatas:
-            rdataset = divided.setdefault(rdata.covers(), Rdataset(self.get_class(), type_, rdata.covers()))
+            rdataset = by_covered_type.setdefault(rdata.covers(), Rdataset(self.get_class(), type_, rdata.covers()))
             rdataset.add(rdata, record_set.ttl)
-        return divided
+        return by_covered_type
 
     def record_sets(self) -> tuple[RecordSet, ...]:
-        """All record sets in canonical order, so that the same records always give the same document. Unchanged ones
-        are the same objects as before."""
+        """All record sets after the transfer. They are in canonical order, so that the same records always give the
+        same document. Unchanged record sets are the same Python objects as in the former zone."""
         return self._after_whole_transfer() if self.is_whole else self._after_changes()
 
     def _after_whole_transfer(self) -> tuple[RecordSet, ...]:
-        existing = {(old.name, old.type, old.ttl, old.data): old for old in self._zone.records}
-        received = sorted((_order(key), _texts(key, sets.values())) for key, sets in self.changed.items() if sets)
-        return tuple(existing.get(texts) or _record_set(texts) for _, texts in received)
+        former_sets = {
+            (record_set.name, record_set.type, record_set.ttl, record_set.data): record_set
+            for record_set in self._zone.records
+        }
+        received_sets = sorted((_order(key), _texts(key, sets.values())) for key, sets in self.changed.items() if sets)
+        return tuple(former_sets.get(texts) or _record_set(texts) for _, texts in received_sets)
 
     def _after_changes(self) -> tuple[RecordSet, ...]:
         records: list[RecordSet | None] = list(self._zone.records)
         added: list[tuple[Order, RecordSet]] = []
         for key, sets in self.changed.items():
             name, type_ = key
-            new = _record_set(_texts(key, sets.values())) if sets else None
-            if old := self._zone.contents.sets.get(name, {}).get(type_):
-                _, _, index = old.field.rpartition(".")  # the field is like "records.17"
-                records[int(index)] = new
-            elif new:
-                added.append((_order(key), new))
+            new_set = _record_set(_texts(key, sets.values())) if sets else None
+            if old_set := self._zone.contents.sets.get(name, {}).get(type_):
+                _, _, index = old_set.field.rpartition(".")  # the field is like "records.17"
+                records[int(index)] = new_set
+            elif new_set:
+                added.append((_order(key), new_set))
         result = [record_set for record_set in records if record_set]
-        for order, new in added:
-            result.insert(bisect_left(result, order, key=self._order_of), new)
+        for order, new_set in added:
+            result.insert(bisect_left(result, order, key=self._order_of), new_set)
         return tuple(result)
 
     def _order_of(self, record_set: RecordSet) -> Order:
@@ -120,21 +124,24 @@ class _Changes(Transaction):
 
 
 Texts = tuple[str, str, int, tuple[str, ...]]
-"""The name, type, TTL and data of a record set, as in a document."""
+"""The name, type, TTL and data of a record set, as a document has them."""
 
 
 def _order(key: Key) -> Order:
-    """Canonical order (RFC 4034 section 6.1), but the SOA record comes first."""
+    """The sort key of a record set: canonical order (RFC 4034 section 6.1), except that the SOA record comes first."""
     name, type_ = key
-    return tuple(label.lower() for label in reversed(name.labels)), type_ != RdataType.SOA, type_
+    labels_from_root = tuple(label.lower() for label in reversed(name.labels))
+    comes_after_soa = type_ != RdataType.SOA
+    return labels_from_root, comes_after_soa, type_
 
 
 def _texts(key: Key, sets: Iterable[Rdataset]) -> Texts:
     """The fields of a record set in a document."""
     name, type_ = key
-    divided = sorted(sets, key=lambda rdataset: rdataset.covers)
-    data = tuple(rdata.to_text() for rdataset in divided for rdata in sorted(rdataset))
-    return name.to_text(), dns.rdatatype.to_text(type_), min(rdataset.ttl for rdataset in divided), data
+    rdatasets = sorted(sets, key=lambda rdataset: rdataset.covers)
+    data = tuple(rdata.to_text() for rdataset in rdatasets for rdata in sorted(rdataset))
+    ttl = min(rdataset.ttl for rdataset in rdatasets)
+    return name.to_text(), dns.rdatatype.to_text(type_), ttl, data
 
 
 def _record_set(texts: Texts) -> RecordSet:

@@ -1,7 +1,7 @@
-"""The address that NOTIFY and zone transfers leave from.
+"""Selects the source address for NOTIFY messages and zone transfers.
 
-Other name servers accept both only from addresses that they know: the addresses that a node answers at. Left to itself,
-the system could select any address of the machine.
+Other name servers accept both only from addresses that they know, which are usually the addresses that a node answers
+DNS at. Left to itself, the operating system could select any address of the machine.
 """
 
 from __future__ import annotations
@@ -16,17 +16,18 @@ from trunkline.probes.target import Target, family_of
 from trunkline.runtime.destinations import DEFAULT, Destinations
 
 _ANY_PORT = 53
-"""Routes do not depend on the port."""
+"""The port for looking up a route. Any port would do, because routes do not depend on it."""
 
 
 class Sources:
-    """Selects source addresses. Other servers know the `addresses`; without any, the system selects one.
-    `destinations` are the networks that this process may connect to."""
+    """Selects source addresses. `addresses` are this node's addresses that other servers know; if there are none, the
+    operating system selects one. `destinations` are the networks that this process may connect to."""
 
     def __init__(self, addresses: Sequence[str] = (), destinations: Destinations = DEFAULT) -> None:
         self._addresses = addresses
         self._destinations = destinations
         self._accepted: dict[str, str | None] = {}
+        """The source address that each server accepted last, by the server's IP address."""
 
     def targets(self, server: str) -> Iterator[Target]:
         """One target for each source address to try. `server` is written as in a zone's document."""
@@ -37,19 +38,19 @@ class Sources:
     def towards(self, server: str) -> Sequence[str | None]:
         """The source addresses to try for the server with this IP address, the best first.
 
-        The address that the system selects is always among them, because the server may know only that one. It is
-        given as None, unless it is one of `addresses`. The address that the server accepted last comes first, because
-        the others may only lead to a timeout.
+        The address that the operating system would select is always in the result, because the server may know only
+        that address. It appears as None, unless it is one of `addresses`. The address that the server accepted last
+        comes first, because trying the others may only lead to timeouts.
         """
-        selected = _source_towards(server)
-        is_local = selected == server or ip_address(server).is_loopback
+        system_choice = _source_towards(server)
+        is_local = system_choice == server or ip_address(server).is_loopback
         sources: list[str | None] = [
             address for address in self._addresses if _is_usable(address, server, is_local=is_local)
         ]
-        if selected not in sources:
+        if system_choice not in sources:
             sources.append(None)
         else:
-            _move_to_front(sources, selected)
+            _move_to_front(sources, system_choice)
         if server in self._accepted:
             _move_to_front(sources, self._accepted[server])
         return sources
@@ -60,28 +61,32 @@ class Sources:
 
 
 def known_addresses(chosen: Sequence[str], dns: Iterable[tuple[str, int]]) -> Sequence[str]:
-    """The source addresses that an operator chose. For an address family without any, the node's DNS addresses."""
-    families = {family_of(address) for address in chosen}
-    others = (host for host, _ in dns if family_of(host) not in families and not ip_address(host).is_unspecified)
-    return *chosen, *dict.fromkeys(others)
+    """The source addresses to use: those that an operator has `chosen`, and for each address family in which none is
+    chosen, the hosts among the node's `dns` listen addresses."""
+    chosen_families = {family_of(address) for address in chosen}
+    dns_addresses = (
+        host for host, _ in dns if family_of(host) not in chosen_families and not ip_address(host).is_unspecified
+    )
+    return *chosen, *dict.fromkeys(dns_addresses)
 
 
 def _move_to_front(sources: list[str | None], first: str | None) -> None:
-    sources.sort(key=lambda source: source != first)
+    sources.sort(key=lambda source: source != first)  # the sort is stable, and False sorts before True
 
 
 def _is_usable(source: str, server: str, *, is_local: bool) -> bool:
     """Whether the server can be reached from this address, and can respond to it."""
     if family_of(source) != family_of(server):
         return False
-    if ip_address(source).is_loopback and not is_local:  # Linux would also send from ::1 to other machines
+    if ip_address(source).is_loopback and not is_local:  # the test below would pass: Linux sends even from ::1
         return False
     return _source_towards(server, source) is not None
 
 
 def _source_towards(server: str, source: str = "") -> str | None:
-    """The address that packets to the server leave from; None if there is no route, or the kernel has no IPv6. Nothing
-    is sent."""
+    """The source address of packets to the server, from a socket that is bound to `source` if that is given. None if
+    there is no route, or the kernel has no IPv6. Connecting a UDP socket only looks up the route, so nothing is
+    sent."""
     with suppress(OSError), socket.socket(family_of(server), socket.SOCK_DGRAM) as udp:
         if source:
             udp.bind((source, 0))
