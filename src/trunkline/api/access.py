@@ -1,4 +1,4 @@
-"""What routes get besides their parameters: the node, and the principal that sends the request."""
+"""The dependencies that FastAPI passes to routes: the node, and the principal that sends the request."""
 
 from __future__ import annotations
 
@@ -30,8 +30,10 @@ ThisNode = Annotated[Node, Depends(_this_node)]
 async def authenticated_caller(
     request: Request, node: ThisNode, credentials: Annotated[HTTPAuthorizationCredentials | None, Depends(_bearer)]
 ) -> Principal:
-    """The holder of the token in the request; raises Unauthorized. Raises BadRequest if this process sent the request,
-    because a node that follows itself would wait for itself."""
+    """The principal whose token is in the request. Raises Unauthorized.
+
+    Raises BadRequest if this very process sent the request, because a node that follows itself would wait for itself.
+    """
     sending_process = request.headers.get(PROCESS_HEADER)
     if sending_process and sending_process == request.app.state.members.process:
         raise BadRequest(Reason(OWN_URL))
@@ -41,8 +43,8 @@ async def authenticated_caller(
 
 
 async def require_reader(request: Request, node: Node) -> None:
-    """Raises Unauthorized or Forbidden unless the request has a token that may read. Used by routes that need a token
-    only with certain start options."""
+    """Raises Unauthorized or Forbidden unless the request has a token that may read. This is for routes such as
+    /metrics, which need a token only if the node was started with certain options."""
     caller = await authenticated_caller(request, node, await _bearer(request))
     if caller.role not in VIEWERS:
         raise refusal(caller, VIEWERS)

@@ -1,4 +1,4 @@
-"""Routes for what happens: waiting for changes, incidents, the last check results, and numbers for charts."""
+"""Routes for live activity: waiting for changes, current incidents, the last check results, and numbers for charts."""
 
 from __future__ import annotations
 
@@ -27,21 +27,23 @@ from trunkline.results.status import ChangedStatuses, Changes
 router = V1Router("status")
 
 MAX_CHANGED_ROWS = 100
-"""If more rows than this may have changed, clients read the whole lists again."""
+"""The most status rows that GET /changes returns. If more may have changed, it returns none, and clients read the whole
+lists again."""
 
 MAX_WAIT = 60.0
-"""Seconds that a request may wait; with more, proxies might consider the server dead."""
+"""The most seconds that a request may wait for a change. After a longer silence, proxies might consider the server
+dead."""
 
 Wait = Annotated[float, Query(ge=0, le=MAX_WAIT, allow_inf_nan=False, description="seconds to wait for a change")]
 
 MAX_ADDRESSES = 100
-"""Addresses that one request for check results may name."""
+"""The most addresses that one request for check results may name."""
 
 MAX_SERIES = 100
-"""Series of each kind in one response."""
+"""The most series of each kind in one response."""
 
 _ETAG = re.compile(r'(?:W/)?"(?P<process>[0-9a-f]+)-(?P<count>[0-9]{1,18})"')
-"""An ETag of GET /changes: the process, and how many changes it has counted."""
+"""An ETag of GET /changes: the id of the process, and how many changes it has counted."""
 
 
 @router.add("GET /changes", VIEWERS, "Wait for a change", response_model=Changes, responses=UNCHANGED)
@@ -51,12 +53,12 @@ async def read_changes(
     wait: Wait = 0,
     rows: Annotated[bool, Query(description="false: leave out the rows in `touched`")] = True,
 ) -> Response:
-    """The ETag covers all objects and their status. With it in `If-None-Match`, the response waits until one of
-    them changes, or is 304 after `wait` seconds."""
-    count = node.changes
-    etag = _etag(request, count)
+    """The ETag of the response changes whenever an object or a status changes. Send it back in `If-None-Match` to wait
+    for the next change. If nothing changes within `wait` seconds, the status is 304."""
+    change_count = node.changes
+    etag = _etag(request, change_count)
     if matches_etag(request, etag):
-        has_changed = await until_shutdown(request, node.wait_for_change(count, wait))
+        has_changed = await until_shutdown(request, node.wait_for_change(change_count, wait))
         if not has_changed:
             return not_modified(etag)
     touched = _changed_rows(request, node) if rows else None
@@ -70,7 +72,8 @@ async def read_incidents(
     limit: Annotated[int, Query(ge=1, le=1000, description="the number of incidents")] = 100,
 ) -> Incidents:
     """Addresses, pools and access domains that are not available, since when and why, and what clients get instead. The
-    worst first: without any available address, then with other answers, then without effect."""
+    worst incidents come first: those that leave clients without any available address, then those that change answers,
+    then those without effect on answers."""
     reader: IncidentReader = request.app.state.incidents
     return await reader.read(node, limit)
 
@@ -83,8 +86,8 @@ async def read_checks(
         int, Query(ge=1, le=MAX_RECENT_CHECKS, description="how many results of each check at each location")
     ] = MAX_RECENT_CHECKS,
 ) -> tuple[CheckedTask, ...]:
-    """By check and location, the oldest first; latency is in seconds, null if there was no answer. The node keeps them
-    in memory only, so a restart clears them."""
+    """The results are grouped by check and location, oldest first. Latency is in seconds, or null if there was no
+    answer. The node keeps the results in memory only, so a restart clears them."""
     return checks(node, address, last)
 
 
@@ -101,14 +104,15 @@ async def read_series(
     limit: Annotated[int, Query(ge=1, le=MAX_SERIES, description="without `key`: how many, the largest first")] = 20,
     within: Annotated[Range, Query(alias="range", description="the time until now")] = DEFAULT_RANGE,
 ) -> Day:
-    """As this node counted, in steps of a minute (1h), five minutes (24h), an hour (7d) or four hours (30d). Queries
-    are per second; latency is the mean in seconds; uptime is the share of checks after which the address was up. A
-    value is null where nothing was counted. What has no data has no series: the node keeps the 1,000 with the most
-    queries of each kind, and the checks of the first 1,000 addresses by name."""
+    """The values that this node has counted, in steps of a minute (1h), five minutes (24h), an hour (7d) or four hours
+    (30d). Queries are per second; latency is the mean in seconds; uptime is the share of checks after which the address
+    was up. A value is null where nothing was counted, and a series without any data is left out. Of each kind, the node
+    keeps the 1,000 series with the most queries. It keeps the checks of the first 1,000 addresses by name."""
     return await asyncio.to_thread(node.recorder.tables[within].read, kind, key or (), limit)
 
 
 def _changed_rows(request: Request, node: Node) -> ChangedStatuses | None:
+    """The status rows that have changed since the ETag in the request; None if they are unknown or too many."""
     client_etag = _ETAG.fullmatch(request.headers.get("if-none-match", ""))
     if client_etag is None or client_etag["process"] != request.app.state.process_id:
         return None
@@ -125,7 +129,7 @@ def _etag(request: Request, count: int) -> str:
 
 
 async def until_shutdown(request: Request, change: Coroutine[Any, Any, bool]) -> bool:
-    """The result of waiting for the change; False at once when the node stops."""
+    """Awaits `change` and returns its result. If the node stops first, returns False at once."""
     stopping = asyncio.create_task(request.app.state.stopping.wait())
     changing = asyncio.create_task(change)
     try:

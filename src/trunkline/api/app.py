@@ -43,9 +43,9 @@ Every route under `/v1` needs a token (`Authorization: Bearer …`) with one of 
 is its revision: send it back as `If-Match` to change only the version that you have read, or send `If-None-Match: *`
 to create only.
 
-Lists are paged, in order of key: `limit` is the size of a page, `after` the last key of the previous one. The header
-`X-Total-Count` is the number of all entries, `Link` the next page. An ETag sent back as `If-None-Match` gets a 304
-while nothing has changed.
+Lists are paged, in order of key: `limit` is the size of a page, and `after` is the last key of the previous page. The
+header `X-Total-Count` has the number of all entries, and `Link` has the URL of the next page. An ETag sent back as
+`If-None-Match` gets a 304 while nothing has changed.
 
 A write may have an `Idempotency-Key`, such as a random UUID. A repeated request with the same key is executed once and
 gets the first response, also after a restart of the node. So a client that got no response can simply repeat it.
@@ -71,16 +71,16 @@ ROUTERS = (
     replication.router,
     nodes.router,
 )
-"""In the order of the reference. A route such as /zones/{name}/delegation comes before /zones/{name}, because a zone's
-name may contain slashes."""
+"""The routers, in the order in which the reference lists them. The order also matters for matching: a zone's name may
+contain slashes, so /zones/{name} would swallow /zones/{name}/delegation if it came first."""
 
 OPENAPI_PATH = "/openapi.json"
 
 
 def create_app(node: Node, process: str = "", destinations: Destinations = DEFAULT) -> FastAPI:
-    """The application for this node; several may exist side by side. `process` identifies this process (see Members).
+    """Creates the application for a node. One process may run several. `process` identifies this process (see Members).
 
-    Setting `state.stopping` ends requests that wait for a change.
+    Set the event `app.state.stopping` to end the requests that wait for a change.
     """
     app = FastAPI(
         title="trunkline",
@@ -111,9 +111,10 @@ def create_app(node: Node, process: str = "", destinations: Destinations = DEFAU
 
 
 def create_metrics_app(app: FastAPI) -> FastAPI:
-    """The application for the separate metrics address: metrics and health of the same node, without a token.
+    """Creates the application for the separate metrics address. It serves the metrics and health of the same node,
+    without a token.
 
-    From now on `app` needs a token for its metrics.
+    As a side effect, the main application `app` requires a token for its metrics from now on.
     """
     metrics_app = FastAPI(title="trunkline", version=__version__, openapi_url=None, routes=health.router.routes)
     metrics_app.add_route(OPENAPI_PATH, read_description, include_in_schema=False)

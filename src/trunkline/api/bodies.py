@@ -26,21 +26,21 @@ from trunkline.errors import BadRequest, Problem
 from trunkline.node.node import Node
 
 MAX_BYTES_IN_LOOP = 8192
-"""Parsing a body of this size takes less time than handing it to a thread."""
+"""A body of up to this size is parsed in the event loop, because handing it to a thread would take longer."""
 
 BATCH_SIZE = 200
-"""Elements of a response that are encoded at once, in less than a millisecond."""
+"""How many elements of a long list are encoded in one step. A step takes less than a millisecond."""
 
 ZONE_FILE = "text/dns"
 """The media type of a zone file (RFC 4027)."""
 
 UNCHANGED: dict[int | str, dict[str, Any]] = {304: {"description": "Not changed since If-None-Match"}}
-"""The response `not_modified`, for OpenAPI."""
+"""The description for OpenAPI of the response that `not_modified` returns."""
 
 
 async def read_bytes(request: Request) -> bytes:
-    """The whole body; later calls return it again. A body above MAX_BODY gets status 413. Content-Length is checked
-    before the body is read."""
+    """Reads the whole body, and keeps it for later calls. A body above MAX_BODY gets status 413; if Content-Length
+    already shows that, nothing is read."""
     if not hasattr(request.state, "body"):
         request.state.body = await _read(request)
     body: bytes = request.state.body
@@ -62,7 +62,8 @@ async def _read(request: Request) -> bytes:
 
 
 async def take_bytes(request: Request) -> bytes:
-    """The whole body, which the request then no longer holds: the body may be large, and the request may take long."""
+    """Reads the whole body, and removes it from the request. So a large body can be freed before a long request
+    ends."""
     body = await read_bytes(request)
     request.state.body = b""
     return body
@@ -86,16 +87,17 @@ def is_zone_file(request: Request) -> bool:
 
 
 async def zone_from_file(request: Request, node: Node, name: str) -> tuple[Document, tuple[Problem, ...]]:
-    """The zone in the body, and warnings. Fields that a zone file cannot contain keep their current values."""
+    """Parses the zone file in the body. Returns the zone and warnings. If the zone exists already, the fields that a
+    zone file cannot express keep their current values."""
     text = await asyncio.to_thread(decode_text, await read_bytes(request), keep_bytes=True)
     parsed = await asyncio.to_thread(read_zone_file, text, name, "zone file")
-    present = node.config.zones.get(name)
-    zone = await asyncio.to_thread(keep_fields, parsed.zone, present) if present else parsed.zone
+    stored_zone = node.config.zones.get(name)
+    zone = await asyncio.to_thread(keep_fields, parsed.zone, stored_zone) if stored_zone else parsed.zone
     return zone, parsed.warnings
 
 
 def parse_json(body: bytes) -> Any:
-    """Strict JSON (RFC 8259): no NaN, no duplicate keys, no unpaired surrogates."""
+    """Parses strict JSON (RFC 8259), without NaN, duplicate keys or unpaired surrogates. Raises BadRequest."""
     text = decode(body)
     if not text.strip():
         raise BadRequest("the body is empty: send JSON")
@@ -128,7 +130,8 @@ def decode(body: bytes) -> str:
 
 
 def respond(value: Any, *, status: int = 200, etag: int | str | None = None, shape: Any = None) -> Response:
-    """`value` as JSON, for routes that set the status or the ETag. `shape` is its type, if its class is not enough."""
+    """A response with `value` as JSON, for routes that set the status or the ETag. `shape` is the type of the value. It
+    is only needed if the class does not say enough, as for `tuple[Write, ...]`."""
     return json_response(encode(value, type(value) if shape is None else shape), etag, status)
 
 
@@ -139,16 +142,17 @@ def json_response(body: bytes | memoryview, etag: int | str | None = None, statu
 
 
 async def respond_in_parts(value: Any, *, etag: int | None = None) -> Response:
-    """Responds with a dataclass that has long lists, such as a plan. It encodes their elements in batches in a
-    thread: encoding 100,000 at once would stop all other threads, and so delay health checks."""
+    """A response with a dataclass that has long lists, such as a plan. The lists are encoded in a thread, and in
+    batches: encoding 100,000 elements in one call would block all other threads, and so delay health checks."""
     return json_response(await asyncio.to_thread(encode_in_parts, value), etag)
 
 
 def encode_in_parts(value: Any) -> bytes:
     """A dataclass as JSON, with its tuples encoded in batches."""
-    members = [
-        b'"%b":%b' % (field.name.encode(), _encode_elements(getattr(value, field.name))) for field in fields(value)
-    ]
+    members = []
+    for field in fields(value):
+        field_json = _encode_elements(getattr(value, field.name))
+        members.append(b'"%b":%b' % (field.name.encode(), field_json))
     return b"{%b}" % b",".join(members)
 
 
@@ -170,8 +174,8 @@ def encode(value: Any, shape: Any) -> bytes:
 
 
 def matches_etag(request: Request, etag: int | str) -> bool:
-    """Whether the client already has the version with this ETag (RFC 9110 section 13.1.2), which a proxy may have
-    marked as weak."""
+    """Whether If-None-Match says that the client already has the version with this ETag (RFC 9110 section 13.1.2). The
+    prefix W/ is ignored, because a proxy may have added it."""
     sent_etags = request.headers.get("if-none-match", "").split(",")
     strong_etags = [sent.strip().removeprefix("W/") for sent in sent_etags]
     return f'"{etag}"' in strong_etags or strong_etags == ["*"]
@@ -188,7 +192,8 @@ def _adapter(shape: Any) -> TypeAdapter[Any]:
 
 
 def merge_patch(target: Any, patch: Any) -> Any:
-    """`target` with the fields of `patch`: null deletes a field, objects are merged, everything else is replaced."""
+    """Applies a JSON merge patch (RFC 7396): null deletes a field, objects are merged, and all other values replace the
+    old value. `target` is not changed."""
     if not isinstance(patch, Mapping):
         return patch
     merged = dict(target) if isinstance(target, Mapping) else {}

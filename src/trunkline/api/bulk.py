@@ -32,8 +32,9 @@ Matching = Annotated[AccessDomainFilter, Depends()]
 WithStatus = Annotated[StatusFilter, Depends()]
 
 
-def _body() -> dict[str, Any]:
-    """The schema of the body without references, which OpenAPI could not resolve."""
+def _body_schema() -> dict[str, Any]:
+    """The schema of the body for OpenAPI. Its one nested model is inlined, because OpenAPI could not resolve a
+    reference to it."""
     schema = BulkEdit.model_json_schema()
     schema["properties"]["pool"]["anyOf"][0] = schema.pop("$defs")["PoolReplacement"]
     return {JSON: schema}
@@ -44,45 +45,58 @@ def _body() -> dict[str, Any]:
     OPERATORS,
     "Change many access domains, all or none",
     response_model=ApplyResult,
-    body=_body,
+    body=_body_schema,
 )
 async def patch_many(
-    request: Writing, matching: Matching, status: WithStatus, mentions: Mentions = (), expected: Expected = None
+    request: Writing,
+    document_filter: Matching,
+    status_filter: WithStatus,
+    mentions: Mentions = (),
+    expected: Expected = None,
 ) -> Response:
     """Sets the TTL of access domains, enables or disables them, or replaces one of their pools and optionally deletes
     that pool. It changes the access domains that match the filters and are among the `keys`."""
     with operation():
-        change = await _read_change(request.http, request.node, matching, status, tuple(mentions))
+        change = await _read_change(request.http, request.node, document_filter, status_filter, tuple(mentions))
         result = await request.submit(change, Precondition(store_revision=expected))
         return await respond_in_parts(result, etag=result.revision)
 
 
 @router.add(
-    "POST /plan/access_domains", VIEWERS, "Plan a change of many access domains", response_model=Plan, body=_body
+    "POST /plan/access_domains", VIEWERS, "Plan a change of many access domains", response_model=Plan, body=_body_schema
 )
 async def plan_many(
-    request: Request, node: ThisNode, caller: Caller, matching: Matching, status: WithStatus, mentions: Mentions = ()
+    request: Request,
+    node: ThisNode,
+    caller: Caller,
+    document_filter: Matching,
+    status_filter: WithStatus,
+    mentions: Mentions = (),
 ) -> Response:
     """Nothing is written. The ETag is the revision that the plan was compared with."""
     with operation():
-        change = await _read_change(request, node, matching, status, tuple(mentions))
+        change = await _read_change(request, node, document_filter, status_filter, tuple(mentions))
         result = await plan(node, change, caller)
         return await respond_in_parts(result, etag=result.revision)
 
 
 async def _read_change(
-    request: Request, node: Node, matching: AccessDomainFilter, status: StatusFilter, mentions: Mentions
+    request: Request, node: Node, document_filter: AccessDomainFilter, status_filter: StatusFilter, mentions: Mentions
 ) -> Change:
-    """The edit of the selected access domains.
+    """Reads the request, and returns the change that edits the selected access domains.
 
-    Unknown keys are refused, also in `without`: a typing error there would change an access domain that was to stay.
+    Unknown keys are refused, also in `without`. A typing error there would otherwise change an access domain that was
+    meant to be excluded.
     """
     edit = await asyncio.to_thread(read_document, BulkEdit, await read_json(request), lambda path: "")
-    matching_keys = await selected_keys(request, node, AccessDomain.kind, matching, status, mentions=mentions)
+    matching_keys = await selected_keys(
+        request, node, AccessDomain.kind, document_filter, status_filter, mentions=mentions
+    )
     require_access_domains(node.config, edit.without)
     excluded = set(edit.without)
-    has_filter = bool(mentions) or not matching.is_empty or status != StatusFilter()
+    has_filter = bool(mentions) or not document_filter.is_empty or status_filter != StatusFilter()
     if edit.keys is not None and has_filter:
+        # Exclude the existing access domains that do not match. Unknown keys stay, so that they are refused later.
         excluded |= node.config.access_domains.keys() - set(matching_keys)
-    keys = matching_keys if edit.keys is None else dict.fromkeys(edit.keys)
-    return edit_access_domains([key for key in keys if key not in excluded], edit)
+    candidate_keys = matching_keys if edit.keys is None else dict.fromkeys(edit.keys)
+    return edit_access_domains([key for key in candidate_keys if key not in excluded], edit)

@@ -1,8 +1,8 @@
-"""What all requests that change the configuration have: a caller, a reason, `Idempotency-Key`, and preconditions on the
-revision of an object (If-Match and If-None-Match, RFC 9110 section 13.1).
+"""What all requests that change the configuration have in common: a caller, a reason, an optional `Idempotency-Key`,
+and preconditions on the revision of an object (If-Match and If-None-Match, RFC 9110 section 13.1).
 
-A connection may break after a write but before its response. With a key the client can safely repeat the request: it is
-executed once, and gets the same response.
+A connection may break after a write but before its response. With an idempotency key the client can safely repeat the
+request: it is executed only once, and each repetition gets the same response.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ from trunkline.results.documents import ApplyResult
 from trunkline.store.contract import IdempotencyKey
 
 RELEVANT_HEADERS = ("content-type", "if-match", "if-none-match")
-"""Headers that change what a request does."""
+"""Headers that change what a request does. They are part of the digest that is stored with an idempotency key."""
 
 _ETAG = re.compile(r'"(0|[1-9]\d{0,17})"')
 
@@ -40,12 +40,13 @@ async def _read_idempotency_key(
             min_length=1,
             max_length=64,
             pattern=r"^[\x20-\x7e]+$",
-            description="a unique key for this request, such as a random UUID: repeated with it, it is executed once "
-            "and gets the same response; another request with it is a conflict",
+            description="a unique key for this request, such as a random UUID. A request that is repeated with the "
+            "same key is executed only once, and gets the same response. Another request with that key is a conflict",
         ),
     ] = None,
 ) -> IdempotencyKey | None:
-    """The key, with a digest of everything that distinguishes the request from others; None without a key."""
+    """The idempotency key, with a digest of everything that distinguishes this request from others. None if the header
+    is missing."""
     if value is None:
         return None
     headers = [request.headers.get(name, "") for name in RELEVANT_HEADERS]
@@ -56,7 +57,9 @@ async def _read_idempotency_key(
         return IdempotencyKey.of(value, f"{caller_name}\n{request_head}\n".encode() + body)
 
     key = key_for(caller.name)
-    if caller.name in map(local_name, node.config.nodes):  # a promotion renames the token of the first primary
+    # A promotion renames the token of the first primary from LOCAL to a name that contains the node's name. A request
+    # that was first sent under the former name must still be recognized.
+    if caller.name in map(local_name, node.config.nodes):
         return replace(key, former_digest=key_for(LOCAL).digest)
     return key
 
@@ -78,23 +81,26 @@ class ChangeRequest:
         return await submit(self.node, change, self.caller)
 
     def precondition_for(self, key: Key) -> Precondition:
-        """What the headers require of an object. If-Match takes one ETag from a GET, or `*`. If-None-Match takes only
-        `*`. Raises BadRequest for other values."""
-        match = self.http.headers.get("if-match")
-        none_match = self.http.headers.get("if-none-match")
-        if match is not None and none_match is not None:
+        """What the request's headers require of the object with this key. If-Match takes one ETag from a GET, or `*` if
+        the object must exist. If-None-Match takes only `*`: the object must not exist. Raises BadRequest for other
+        values."""
+        if_match = self.http.headers.get("if-match")
+        if_none_match = self.http.headers.get("if-none-match")
+        if if_match is not None and if_none_match is not None:
             raise BadRequest("If-Match and If-None-Match exclude each other: send one")
-        if none_match is not None:
-            if none_match.strip() != "*":
-                raise BadRequest(f"If-None-Match: {none_match} is not supported: send * to create only")
+        if if_none_match is not None:
+            if if_none_match.strip() != "*":
+                raise BadRequest(f"If-None-Match: {if_none_match} is not supported: send * to create only")
             return Precondition(key=key, object_revision=0)
-        if match is None:
+        if if_match is None:
             return NO_PRECONDITION
-        if match.strip() == "*":
+        if if_match.strip() == "*":
             return Precondition(key=key, must_exist=True)
-        etag = _ETAG.fullmatch(match.strip())
+        etag = _ETAG.fullmatch(if_match.strip())
         if etag is None:
-            raise BadRequest(f'If-Match: {match} is not an ETag of this API: send the one from GET, such as "12", or *')
+            raise BadRequest(
+                f'If-Match: {if_match} is not an ETag of this API: send the one from GET, such as "12", or *'
+            )
         return Precondition(key=key, object_revision=int(etag[1]))
 
 

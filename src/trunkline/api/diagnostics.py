@@ -1,4 +1,4 @@
-"""Routes that explain and change nothing: explain, probe, simulate, references, dependencies, lines."""
+"""Routes that only inspect, and change nothing: explain, probe, simulate, references, dependencies, lines."""
 
 from __future__ import annotations
 
@@ -44,18 +44,18 @@ Names = list[str] | None
 MAX_KEYS = 200
 
 ROWS_AT_ONCE = 50
-"""Status rows that are encoded before other work of the event loop gets its turn."""
+"""How many status rows are encoded before the event loop may do other work."""
 
 
 class Row(NamedTuple):
-    """An object of some kind, or its status, as JSON."""
+    """An object or its status, encoded as JSON, together with the object's kind."""
 
     kind: str
     json: bytes
 
 
 class Dependencies(BaseModel):
-    """Objects by section, and the status of those that have one."""
+    """Objects by section, and the statuses of the objects that have a status."""
 
     model_config = ConfigDict(frozen=True, extra="forbid")
 
@@ -71,8 +71,8 @@ async def read_explanation(
     type: Type = "A",
     at: Annotated[Seconds, Query(description="a time in the past, in seconds since the epoch; default: now")] = None,
 ) -> Explanation:
-    """From the client through line, policy, pool and address to TTL and ECS scope, and why the others were not
-    chosen."""
+    """Each step from the client's address through line, policy, pool and address to TTL and ECS scope, and why the
+    other pools and addresses were not chosen."""
     if at is None:
         return explain(node, name, client, type)
     if at > time.time():
@@ -126,8 +126,8 @@ async def read_dependencies(
         Query(max_length=MAX_KEYS, description="their names; of access domains with the type", examples=[["Mobile"]]),
     ],
 ) -> Response:
-    """The objects, what they refer to, directly or through others, the overrides of addresses, and their status.
-    Objects that do not exist are left out. The ETag is the revision of the store."""
+    """The objects, everything that they refer to directly or indirectly, the overrides of the addresses among them, and
+    the status of each. Objects that do not exist are left out. The ETag is the revision of the store."""
     config = node.config
     keys = dependencies(config, [(kind, name) for name in key])
     documents = [_encode_document(config.documents[object_key], caller) for object_key in keys]
@@ -138,11 +138,11 @@ async def read_dependencies(
 
 @router.add("GET /catalogue", VIEWERS, "All lines that pools may serve")
 async def read_catalogue(node: ThisNode) -> list[CatalogueLine]:
-    """Custom lines first, then the published ones, wider before narrower."""
+    """Custom lines come first, then the standard lines. A wider line comes before the narrower lines within it."""
     lines = [*map(_custom_line, node.config.lines.values()), *map(_published_line, catalogue().values())]
-    matched = await asyncio.to_thread(lambda: table_in_use(node).matched)
-    shares = known_shares(matched)
-    return [replace(line, matched=line.code in matched, known=shares.get(line.code)) for line in lines]
+    matched_codes = await asyncio.to_thread(lambda: table_in_use(node).matched)
+    shares = known_shares(matched_codes)
+    return [replace(line, matched=line.code in matched_codes, known=shares.get(line.code)) for line in lines]
 
 
 def _custom_line(line: CustomLine) -> CatalogueLine:
@@ -160,7 +160,8 @@ def _encode_document(document: Document, caller: Principal) -> Row:
 
 
 async def _encode_statuses(node: Node, keys: Sequence[Key]) -> list[Row]:
-    """The status rows of the objects that are already published. Health checks continue between batches of rows."""
+    """The status rows of those objects that are already published. It pauses between batches, so that health checks
+    keep running."""
     rows = []
     for number, (kind, name) in enumerate(keys, start=1):
         if number % ROWS_AT_ONCE == 0:

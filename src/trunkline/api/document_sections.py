@@ -1,6 +1,6 @@
-"""Reads the documents of a request one after the other.
+"""Parses the JSON body of a request one document at a time.
 
-The parsed JSON of all documents together would take several times the memory of the documents.
+Parsing the whole body first would take several times as much memory as the resulting documents.
 """
 
 from __future__ import annotations
@@ -19,17 +19,17 @@ _PUNCTUATION = re.compile(r"[ \t\n\r]*([][{}:,])[ \t\n\r]*")
 
 
 class _UnexpectedText(ValueError):
-    """The text is not JSON, or not an object of sections with documents."""
+    """The text is not JSON, or is not an object that maps sections to lists of documents."""
 
 
 def read_sections(body: bytes) -> tuple[ParsedDocument, ...]:
     """All documents in a request; raises BadRequest if it is not JSON, DocumentError if they are invalid."""
     text = decode(body)
-    if not has_escaped_surrogate(text):
+    if not has_escaped_surrogate(text):  # only `parse_json` checks that surrogates come in pairs
         try:
             return read_raw(_documents(_Scanner(text)))
         except (_UnexpectedText, RecursionError):
-            pass  # the whole text is parsed to find out what is wrong with it
+            pass  # parse the whole text below, which either succeeds or says exactly what is wrong
     return read_data(parse_json(body))
 
 
@@ -45,7 +45,7 @@ class _Scanner:
         return self.position == len(self._text)
 
     def punctuation(self, expected: str) -> str:
-        """Reads one of the expected characters, and the white space around it."""
+        """Reads one of the characters in `expected`, with the white space around it. Returns the character."""
         match = _PUNCTUATION.match(self._text, self.position)
         if not match or match[1] not in expected:
             raise _UnexpectedText
@@ -62,7 +62,8 @@ class _Scanner:
 
 
 def _documents(scanner: _Scanner) -> Iterator[RawDocument]:
-    """The documents in a JSON object whose members are non-empty lists."""
+    """Yields the documents of a JSON object that maps sections to non-empty lists. Raises _UnexpectedText for any other
+    text, even for a valid one with an empty list."""
     unread_sections = set(SECTIONS)
     separator = scanner.punctuation("{")
     while separator != "}":
@@ -83,11 +84,12 @@ def _documents_of_section(scanner: _Scanner, section: str) -> Iterator[RawDocume
     while separator != "]":
         start = scanner.position
         data = scanner.value()
-        is_short = scanner.position - start <= MAX_VALUE
+        is_short = scanner.position - start <= MAX_VALUE  # then no value in the document can be too long
         separator = scanner.punctuation(",]")
         yield RawDocument(section, data, partial(_locate, section, index), is_short)
         index += 1
 
 
 def _locate(section: str, index: int, path: Path) -> str:
+    """Where a field is in the request, for error messages, such as `body.pools.3.name`."""
     return ".".join(map(str, ("body", section, index, *path)))

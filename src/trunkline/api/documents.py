@@ -62,18 +62,23 @@ NewName = Annotated[str, Query(alias="to", description="its new name", examples=
 
 @router.add("GET /documents", VIEWERS, "Read the configuration, in the form for apply", response_model=Documents)
 async def read_documents(node: ThisNode, caller: Caller, secrets: Secrets = True) -> Response:
-    """All sections that the token may read, at one revision, which is the ETag and the value for `apply?expected=`."""
+    """All sections that the token may read, at one revision. The ETag is that revision; pass it to `apply?expected=` to
+    apply only if nothing has changed since."""
     config = node.config
     body = await asyncio.to_thread(_encode_documents, config, caller, secrets=secrets)
     return json_response(body, config.revision)
 
 
 def _encode_documents(config: Config, caller: Principal, *, secrets: bool) -> memoryview:
-    """Encodes the objects one by one: encoding many at once would stop all other threads, and so delay health checks.
-    All go into one buffer, because joining parts would need several copies of the whole text."""
+    """Encodes all objects that the caller may read as one JSON object.
+
+    They are encoded one by one, because encoding many in one call would block all other threads, and so delay health
+    checks. All go into one buffer, because joining parts would need several copies of the whole text.
+    """
     body = bytearray(b"{")
     for section, model in SECTIONS.items():
-        is_unused = model is Maintenance and not config.maintenance  # earlier releases refuse unknown sections
+        # An empty section for maintenance is left out, because earlier releases refuse sections that they do not know.
+        is_unused = model is Maintenance and not config.maintenance
         if caller.role not in readers(model.kind) or is_unused:
             continue
         if body != b"{":
@@ -81,10 +86,10 @@ def _encode_documents(config: Config, caller: Principal, *, secrets: bool) -> me
         body += f'"{section}":['.encode()
         for index, name in enumerate(config.sorted_keys(model.kind)):
             document = config.documents[model.kind, name]
-            visible = shown_to(caller, document) if secrets else without_secrets(document)
+            visible_document = shown_to(caller, document) if secrets else without_secrets(document)
             if index:
                 body += b","
-            body += encode(visible, model)
+            body += encode(visible_document, model)
         body += b"]"
     body += b"}"
     return memoryview(body)
@@ -107,7 +112,8 @@ async def plan_documents(request: Request, node: ThisNode, caller: Caller, prune
         return await respond_in_parts(result, etag=result.revision)
 
 
-# A route's `name` begins its operationId, which generated clients use. So a name stays once it is released.
+# A route's `name` is the start of its operationId, which generated clients use. So released names never change, even if
+# the function is renamed.
 
 
 @router.add(
@@ -119,7 +125,8 @@ async def plan_deletion(
     kind: Annotated[str, Query(description="the object's kind", examples=["override"])],
     key: Annotated[str, Query(description="its name; of an access domain with the type", examples=["server-mobile"])],
 ) -> Response:
-    """Nothing is written; 409 if other objects refer to it. The ETag is the revision that it was compared with."""
+    """Nothing is written. The status is 409 if other objects refer to the object. The ETag is the revision that the
+    plan was compared with."""
     return _respond(await plan(node, delete(kind, key), caller))
 
 
@@ -133,7 +140,8 @@ async def plan_new_name(node: ThisNode, caller: Caller, kind: Kind, name: Name, 
 async def rename_document(
     request: Writing, kind: Kind, name: Name, new_name: NewName, expected: Expected = None
 ) -> Response:
-    """One write, which also changes overrides and internal objects. `If-Match` takes the ETag of the object."""
+    """Makes one write, which also renames the object in overrides and internal objects. `If-Match` takes the ETag of
+    the object."""
     precondition = replace(request.precondition_for((kind, name)), store_revision=expected)
     return _respond(await request.submit(rename((kind, name), new_name), precondition))
 
@@ -171,7 +179,8 @@ async def plan_undo(node: ThisNode, caller: Caller, revision: Undone) -> Respons
     name="take_back",
 )
 async def undo_revision(request: Writing, revision: Undone, expected: Expected = None) -> Response:
-    """Makes a new write. Later changes stay; it is refused if they changed the same fields, or need what it deletes."""
+    """Makes a new write, and keeps the changes of later revisions. The undo is refused if a later revision changed the
+    same fields, or needs an object that the undo would delete."""
     change = await undo(request.node, revision)
     return _respond(await request.submit(change, Precondition(store_revision=expected)))
 

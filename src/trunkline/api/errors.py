@@ -1,4 +1,4 @@
-"""Maps trunkline's errors to HTTP status codes, with one JSON format for all of them; logs and counts refused
+"""Turns trunkline's errors into HTTP responses, which all have the same JSON format. Also logs and counts refused
 requests."""
 
 from __future__ import annotations
@@ -39,19 +39,19 @@ STATUS: Mapping[type[errors.TrunklineError], HTTPStatus] = {
     errors.NotReady: HTTPStatus.SERVICE_UNAVAILABLE,
     errors.BadRequest: HTTPStatus.BAD_REQUEST,
 }
-"""Errors that are not listed are internal: 500."""
+"""The status for each class of errors. A subclass has the status of its base class. All other errors get 500."""
 
 NO_TOKEN = "token_missing"
 
 REFUSALS = (NO_TOKEN, "token_unknown", "token_expired", "role_refused", "token_of_place")
-"""Codes of the reasons for refusing a request."""
+"""The reason codes with which a request is refused for its token."""
 
 
 @dataclass(frozen=True, slots=True)
 class ErrorBody:
     """The name of the error, a sentence, and each problem of an object with its field and remedy.
 
-    `reasons` has the same as data: for each of the problems, or else for the sentence.
+    `reasons` has the same content as data: one reason for each problem, or without problems one for the sentence.
     """
 
     error: str
@@ -66,8 +66,9 @@ ERROR_RESPONSES: dict[int | str, dict[str, Any]] = {
     HTTPStatus.REQUEST_ENTITY_TOO_LARGE.value: {"description": "The body has more than 64 MiB.", "content": _BODY},
     **{status.value: {"description": error.__doc__, "content": _BODY} for error, status in STATUS.items()},
 }
-"""The error responses for OpenAPI. They refer to ErrorBody by name: given the model, FastAPI would build it again for
-each status of each route, which takes seconds. Only `/healthz/dns` gives the model, so that its schema is defined."""
+"""The error responses for OpenAPI. They refer to ErrorBody only by name. If they named the class, FastAPI would build
+its schema again for each status of each route, which takes seconds. Only `/healthz/dns` names the class, so that
+OpenAPI defines the schema."""
 
 
 def translate_errors(app: FastAPI) -> None:
@@ -86,7 +87,8 @@ async def _known_error(request: Request, error: Exception) -> Response:
     headers = {"WWW-Authenticate": "Bearer"} if isinstance(error, errors.Unauthorized) else None
     problems = error.problems if isinstance(error, errors.DocumentError) else ()
     reasons = tuple(problem.reason for problem in problems) if problems else (reason_of(error),)
-    return _response(_status_of(error), ErrorBody(type(error).__name__, _sentence(error), problems, reasons), headers)
+    body = ErrorBody(type(error).__name__, _sentence(error), problems, reasons)
+    return _response(_status_of(error), body, headers)
 
 
 def _status_of(error: errors.TrunklineError) -> HTTPStatus:
@@ -108,7 +110,8 @@ async def _invalid_parameters(request: Request, error: Exception) -> Response:
 
 
 def _problem(error: Any) -> errors.Problem:
-    """One of Pydantic's errors as a problem. The first step of its path is the source, such as "query"."""
+    """Converts one of Pydantic's errors to a Problem. The first step of its path says where the value came from, such
+    as "query"."""
     path = [str(step) for step in error["loc"]]
     source = path[0] if path else ""
     return errors.Problem(source, shown_path(path[1:]), value_error(error))
@@ -131,7 +134,8 @@ async def _routing_error(request: Request, error: Exception) -> Response:
 
 
 def _methods_at(request: Request) -> list[str]:
-    """The methods of all routes with this path: each method is its own route, and the router reports only one route."""
+    """The methods that are allowed for the path of the request. The router's own Allow header is incomplete: each
+    method has its own route, and the router names only the first."""
     methods: set[str] = set()
     for route in request.app.routes:
         match, _ = route.matches(request.scope)
@@ -141,7 +145,7 @@ def _methods_at(request: Request) -> list[str]:
 
 
 async def _client_gone(request: Request, error: Exception) -> Response:
-    """The client does not see this response; it only keeps a traceback out of the log."""
+    """Handles a client that has disconnected. Nobody gets this response; it only keeps a traceback out of the log."""
     return await _known_error(request, errors.BadRequest("the connection ended before the body did"))
 
 
@@ -151,7 +155,7 @@ async def _internal_error(request: Request, error: Exception) -> Response:
 
 
 def error_body(error: str, sentence: str) -> ErrorBody:
-    """The body for an error whose sentence has no code."""
+    """The body for an error that has only a sentence, and no reason code."""
     return ErrorBody(error, sentence, reasons=(text(sentence),))
 
 
@@ -160,7 +164,8 @@ def _response(status: HTTPStatus, body: ErrorBody, headers: Mapping[str, str] | 
 
 
 def client_address(request: Request) -> str:
-    """The IP address of the client, also behind a proxy or console on this machine. Empty if unknown."""
+    """The IP address of the client; empty if it is unknown. If a proxy or console on this machine forwards the request,
+    this is the address of the original client."""
     try:
         return str(unmap_ipv4(ip_address(request.client.host))) if request.client else ""
     except ValueError:

@@ -24,10 +24,11 @@ from trunkline.lines.catalogue import DEFAULT, ancestors, canonical
 from trunkline.steering.choose import configured_lines
 
 EQUALITY_FIELDS = ("protocol", "type", "enabled", "state")
-"""Filter fields that select the objects whose field of the same name has the same value."""
+"""Fields of filters that are compared with the object's field of the same name."""
 
 USAGE_FIELDS = (Pool.kind, Address.kind, Monitor.kind)
-"""Filter fields that name an object of that kind. They select the objects that use it, directly or indirectly."""
+"""Fields of filters that are named after a kind, and hold the name of an object of that kind. They select the objects
+that use it, directly or indirectly: `monitor=ping` selects the pools that have an address which ping checks."""
 
 Enabled = Annotated[bool | None, Query(description="only those that are enabled, or that are not")]
 OverrideState = Annotated[
@@ -37,7 +38,8 @@ OverrideState = Annotated[
 
 @dataclass(frozen=True, slots=True)
 class Filter:
-    """Filters objects of any kind. Subclasses add EQUALITY_FIELDS and USAGE_FIELDS, which `matching_keys` applies."""
+    """Filters objects of any kind by a text. Subclasses add fields. Those that are listed in EQUALITY_FIELDS or
+    USAGE_FIELDS are applied by `matching_keys`, not by `matches`."""
 
     contains: Annotated[
         Contains, Query(description="only those with this text in the name, endpoint or remark, in upper or lower case")
@@ -46,19 +48,19 @@ class Filter:
     @property
     def is_empty(self) -> bool:
         """Whether every object matches, because no field is set."""
-        return self == type(self)()
+        return self == type(self)()  # compares with a filter of the same class that has only defaults
 
     def matches(self, document: Any, config: Config) -> bool:
-        """Whether the object matches."""
+        """Whether the object has the text `contains`."""
         if self.contains is None:
             return True
-        wanted = self.contains.casefold()
-        if wanted in document.name.casefold() or wanted in document.remark.casefold():
+        search_text = self.contains.casefold()
+        if search_text in document.name.casefold() or search_text in document.remark.casefold():
             return True
         if isinstance(document, Address):
-            return wanted in document.endpoint.casefold()
+            return search_text in document.endpoint.casefold()
         is_punycode = "xn--" in document.name
-        return is_punycode and wanted in unicode_name(document.name).casefold()
+        return is_punycode and search_text in unicode_name(document.name).casefold()
 
 
 @dataclass(frozen=True, slots=True)
@@ -78,7 +80,7 @@ class AddressFilter(Filter):
     override: OverrideState = None
 
     def matches(self, document: Address, config: Config) -> bool:
-        """Whether the object matches."""
+        """Whether the object has the requested override, and the text `contains`."""
         if self.override is not None:
             override = config.overrides.get(document.name)
             if override is None or override.state != self.override:
@@ -127,7 +129,8 @@ class StatusFilter:
 
     def matches(self, status: Status) -> bool:
         """Whether the status matches."""
-        return self.health in (None, status.health) and self.available in (None, status.available)
+        has_health = self.health in (None, status.health)  # None accepts any value
+        return has_health and self.available in (None, status.available)
 
 
 FILTERS: Mapping[type[Document], type[Filter]] = {
@@ -140,35 +143,35 @@ FILTERS: Mapping[type[Document], type[Filter]] = {
 """The filter for each kind; other kinds have only `contains`."""
 
 
-def matching_keys(config: Config, kind: str, matching: Filter) -> Iterator[str]:
+def matching_keys(config: Config, kind: str, document_filter: Filter) -> Iterator[str]:
     """The keys of the objects that match, in order."""
     documents = config.documents
     keys = config.sorted_keys(kind)
     for used_kind in USAGE_FIELDS:
-        used_name = getattr(matching, used_kind, None)
+        used_name = getattr(document_filter, used_kind, None)
         if used_name is not None:
             users = _users(config, kind, used_kind, used_name)
             keys = [key for key in keys if key in users]
     for field in EQUALITY_FIELDS:
-        value = getattr(matching, field, None)
+        value = getattr(document_filter, field, None)
         if value is not None:
             keys = [key for key in keys if getattr(documents[kind, key], field) == value]
-    if isinstance(matching, AccessDomainFilter):
-        if matching.zone is not None:
-            zone = _normal_zone(matching.zone)
+    if isinstance(document_filter, AccessDomainFilter):
+        if document_filter.zone is not None:
+            zone = _normal_zone(document_filter.zone)
             zone_of = zone_finder(config)
             keys = [key for key in keys if zone_of(config.access_domains[key].name) == zone]
-        if matching.line is not None:
-            keys = _with_line(config, keys, canonical(code_of_line(matching.line)))
-        matching = Filter(matching.contains)
-    if matching.is_empty:
+        if document_filter.line is not None:
+            keys = _with_line(config, keys, canonical(code_of_line(document_filter.line)))
+        document_filter = Filter(document_filter.contains)  # only this field is left to apply
+    if document_filter.is_empty:
         return iter(keys)
-    return (key for key in keys if matching.matches(documents[kind, key], config))
+    return (key for key in keys if document_filter.matches(documents[kind, key], config))
 
 
 def _with_line(config: Config, keys: Sequence[str], line: str) -> list[str]:
-    """The access domains that use the line or a part of it. Every line is a part of the default line, so the default
-    line selects only the access domains that name it."""
+    """The keys of the access domains that use the line, or a narrower line within it. The default line is an exception:
+    every line is within it, so it selects only the access domains that name it."""
 
     def has_line(domain: AccessDomain) -> bool:
         lines = configured_lines(domain, config)
@@ -177,24 +180,24 @@ def _with_line(config: Config, keys: Sequence[str], line: str) -> list[str]:
         return line != DEFAULT and any(line in ancestors(configured) for configured in lines)
 
     result_by_settings: dict[SharedSettings, bool] = {}
-    matching = []
+    keys_with_line = []
     for key in keys:
         domain = config.access_domains[key]
         if domain.settings not in result_by_settings:
             result_by_settings[domain.settings] = has_line(domain)
         if result_by_settings[domain.settings]:
-            matching.append(key)
-    return matching
+            keys_with_line.append(key)
+    return keys_with_line
 
 
 def _users(config: Config, user_kind: str, used_kind: str, used_name: str) -> set[str]:
-    """The keys of the objects of one kind that use an object, directly or through others. An address can be given by
-    its endpoint."""
+    """The keys of the objects of `user_kind` that use the object `used_name` of `used_kind`, directly or indirectly. An
+    address may be given by its endpoint instead of its name."""
     kind = used_kind
     names = {used_name}
     if kind == Address.kind:
         names |= {address.name for address in config.addresses.values() if address.endpoint == used_name.lower()}
-    while kind != user_kind:
+    while kind != user_kind:  # each round goes one level up: monitor, address, pool, access domain
         names = {referrer for name in names for _, referrer in config.referrers(kind, name)}
         kind = REFERRER[kind]
     return names

@@ -31,7 +31,8 @@ async def read_life() -> Alive:
     summary="Check the DNS answers",
 )
 async def read_answering(node: ThisNode) -> Answering:
-    """For anycast: 503 if a query to its own DNS port gets no answer, or a wrong one. A lost store does not count."""
+    """For anycast: 503 if the node gets no answer, or a wrong one, when it queries its own DNS port. A failed store
+    does not cause a 503."""
     return Answering(await query_self(node))
 
 
@@ -55,9 +56,9 @@ async def read_metrics(
         bool, Query(description="return the series of each access domain, also if there are more than 10,000")
     ] = False,
 ) -> Response:
-    """Counters and gauges in the Prometheus text format. Of more than 10,000 access domains, only those that are down
-    and those with the most queries have series of their own. Needs a token if the node has an address for metrics
-    alone."""
+    """Counters and gauges in the Prometheus text format. If there are more than 10,000 access domains, only those that
+    are down and those with the most queries have series of their own. If the node has a separate address for metrics,
+    this route needs a token at the main address."""
     state = request.app.state
     if state.metrics_need_token:
         await require_reader(request, state.node)

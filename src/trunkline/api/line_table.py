@@ -1,6 +1,7 @@
-"""Routes for the line table: what it says, and changes of it.
+"""Routes that read and change the line table.
 
-A job that takes time gets status 202 and an id; `GET /v1/line_table/acts/{id}` returns its progress.
+Slow operations run as jobs. Their response has status 202 and an id; `GET /v1/line_table/acts/{id}` returns the
+progress.
 """
 
 from __future__ import annotations
@@ -39,7 +40,7 @@ Plan = Annotated[bool, Query(description="only show what would change")]
 Force = Annotated[bool, Query(description="ignore the safety checks")]
 
 Follows = Annotated[
-    int | None, Query(description="fail unless this table is still in use; the number that a plan returned")
+    int | None, Query(description="the table number that a plan returned; fail if another table is in use by now")
 ]
 
 TableName = Literal["embedded", "current", "previous"]
@@ -55,7 +56,7 @@ async def read_line_table(node: ThisNode) -> TableStatus:
 async def read_client_lines(
     node: ThisNode, address: Annotated[str, Query(description="an IP address", examples=["202.96.128.86"])]
 ) -> ClientLines:
-    """The values of each layer for the address, the top one first, and the resulting lines."""
+    """What each layer says about the address, the top layer first, and the lines that result."""
     return await asyncio.to_thread(find_client_lines, node, address)
 
 
@@ -69,13 +70,14 @@ async def read_coverage(
 
 @router.add("GET /line_table/test", VIEWERS, "Test the line table with known resolvers")
 async def test_known_resolvers(node: ThisNode) -> tuple[TestedResolver, ...]:
-    """Uses the resolvers in the package, whose carrier is publicly known."""
+    """Uses a built-in list of resolvers whose carriers are publicly known."""
     return compare_resolvers(node, known_resolvers())
 
 
 @router.add("POST /line_table/test", VIEWERS, "Test the line table with your own resolvers", body=_CSV)
 async def test_resolvers(request: Request, node: ThisNode) -> tuple[TestedResolver, ...]:
-    """The body is CSV with a header: address, line (empty: no carrier's) and optionally name."""
+    """The body is CSV with a header. The columns are address, line and optionally name. An empty line means that the
+    resolver belongs to no carrier."""
     text = decode(await read_bytes(request))
     return await asyncio.to_thread(lambda: compare_resolvers(node, read_resolvers(text, "body")))
 
@@ -101,7 +103,7 @@ async def import_file(
     file: File = "",
     only: Only = None,
 ) -> JobStatus:
-    """The body is the file. It becomes a layer above the built-in ones, and is in use once it has passed the safety
+    """The body is the file. It becomes a layer above the built-in layers, and is used once it has passed the safety
     checks."""
     name = _valid_name(name)
     job = new_job("import", name, file=file or name, format=format, line=line, only=_valid_fields(only or []))
@@ -116,20 +118,20 @@ async def remove_layer(node: ThisNode, new_job: NewJob, name: str) -> JobStatus:
 
 @router.add("POST /line_table/compose", OPERATORS, "Rebuild the table", status_code=202)
 async def compose_anew(node: ThisNode, new_job: NewJob) -> JobStatus:
-    """Combines the built-in layers of this version with the imported ones, for use after an upgrade."""
+    """Combines the built-in layers of this version with the imported layers. Use it after an upgrade."""
     return status_of(start(node, new_job("compose")))
 
 
 @router.add("POST /line_table/rollback", OPERATORS, "Return to the previous line table")
 async def roll_back(node: ThisNode, caller: Caller, why: Why = "", follows: Follows = None) -> Used:
-    """Takes effect at once; a second rollback returns to the current table."""
+    """Takes effect at once. A second rollback undoes the first."""
     restored = await roll_back_table(node, by=caller.name, why=why, follows=follows)
     return Used(restored.table.version)
 
 
 @router.add("POST /line_table/diff", VIEWERS, "Compare two line tables", status_code=202)
 async def compare(node: ThisNode, caller: Caller, old: TableName, new: TableName) -> JobStatus:
-    """The clients that are on other lines, by line and by access domain."""
+    """The clients whose lines differ between the two tables, by line and by access domain."""
     return status_of(start(node, JobRequest("diff", old=old, new=new, by=caller.name)))
 
 
@@ -144,7 +146,7 @@ async def agree(
 
 @router.add("GET /line_table/acts", VIEWERS, "Jobs on the line table")
 async def read_acts(node: ThisNode) -> list[JobStatus]:
-    """The newest first, without the clients that they moved."""
+    """The newest job comes first. The list leaves out which clients each job has moved to other lines."""
     return [status_of(job) for job in node.line_tables.jobs]
 
 
@@ -162,8 +164,8 @@ def _valid_name(name: str) -> str:
 
 
 def _valid_fields(only: list[str]) -> tuple[str, ...]:
-    unknown = [field for field in only if field not in LINE_FIELDS]
-    if unknown:
-        reason = Reason("unknown_line_field", given=unknown[0][:40], names=tuple(LINE_FIELDS))
+    unknown_fields = [field for field in only if field not in LINE_FIELDS]
+    if unknown_fields:
+        reason = Reason("unknown_line_field", given=unknown_fields[0][:40], names=tuple(LINE_FIELDS))
         raise DocumentError([Problem("query", "only", reason)])
     return tuple(only)

@@ -62,8 +62,8 @@ async def read_history(
         Query(ge=1, le=1000, description="only the first so many changes of each write, with the fields that differ"),
     ] = None,
 ) -> tuple[HistoryEntry, ...]:
-    """Newest first; with `kind` and `key` only changes of such objects. `before` and `after` are empty for objects
-    that the token may not read."""
+    """The newest write comes first. With `kind` and `key`, only the changes of such objects are listed. In a change,
+    `before` and `after` are empty if the token may not read the object."""
     filters = {"kind": kind, "key": key, "by": by, "since": since, "until": until, "limit": limit, "before": before}
     return await history(node, reader=caller.role, changes=changes, contains=contains, **filters)
 
@@ -77,11 +77,12 @@ async def read_changed_answers(
     limit: Limit = 100,
     before: Annotated[int | None, Query(ge=1, le=2**53 - 1, description="only entries numbered below this")] = None,
 ) -> tuple[LoggedMoment, ...]:
-    """Newest first. `/logs/switches` has the same changes one by one."""
+    """The newest entry comes first. `/logs/switches` lists the same changes one by one."""
     return await read_moments(node, first=first, limit=limit, since=since, until=until, before=before)
 
 
 def _add_log(name: str, entry: type[Logged], summary: str) -> None:
+    """Adds the route /logs/NAME, which returns entries of the class `entry`."""
     shape = GenericAlias(tuple, (entry, ...))
 
     @router.add(f"GET /logs/{name}", VIEWERS, summary, response_model=shape, name=f"read_{name}")

@@ -1,4 +1,8 @@
-"""Searches lists of statuses by any text of a row, not only by its name."""
+"""Searches lists of statuses by any text in a row, not only by the name.
+
+A *mention* is one value of the query parameter `mentions`: alternatives that are separated by spaces. An alternative is
+a word, or a code such as `state:disabled`.
+"""
 
 from __future__ import annotations
 
@@ -36,12 +40,12 @@ CODE_PREFIXES = ("state:", "policy:", "reason:", "ttl:")
 
 @dataclass(frozen=True)
 class _Term:
-    """One of the `mentions`. A row must have one of its alternatives, which are codes or words."""
+    """One parsed mention. A row matches if it has any of the `codes` or `words`."""
 
     codes: frozenset[str]
     words: Sequence[str]
     name_filters: Sequence[Filter]
-    """One filter for each word, which looks for it in the name and the remark."""
+    """One filter for each word. It looks for the word in the object's name, remark and endpoint."""
 
     @classmethod
     def parse(cls, mention: str) -> _Term:
@@ -61,10 +65,11 @@ class Search:
         self._compiled = compiled
         self._terms = [_Term.parse(mention) for mention in mentions if mention.strip()]
         self._missing_terms: dict[object, list[_Term]] = {}
-        """The terms that a status lacks. Access domains with the same settings and answers share an entry."""
+        """A cache of the terms that a row's status does not match, so that they must be in its name. Access domains
+        with the same settings and answers share an entry."""
 
     def matches(self, kind: str, key: str, status: Status) -> bool:
-        """Whether the row of that object has all terms, in its status or in its name."""
+        """Whether the row of that object matches every term, through either its status or its name."""
         if not self._terms:
             return True
         config = self._compiled.config
@@ -80,24 +85,28 @@ class Search:
         text = " ".join(self._texts(document, status)).casefold()
         codes = set(_codes(document, status, self._compiled.config))
         for term in self._terms:
-            if codes.isdisjoint(term.codes) and not any(has_word(text, word) for word in term.words):
+            has_code = not codes.isdisjoint(term.codes)
+            if not has_code and not any(has_word(text, word) for word in term.words):
                 yield term
 
     def _texts(self, document: Document, status: Status) -> Iterable[str]:
+        """The texts of a row in which words are searched, apart from the name."""
         if isinstance(document, AccessDomain):
             choices = self._compiled.choices.get(document.key, {})
-            lines = (name for view in choices if view for name in names_of_line(view[0]))
+            # Each key of `choices` has the configured lines of some clients, the best match first.
+            lines = (name for client_lines in choices if client_lines for name in names_of_line(client_lines[0]))
             answers = (answer for choice in choices.values() for answer in choice.answers)
             return document.type, status.because, *(ref.pool for ref in document.pools), *lines, *answers
-        users = direct_referrers(self._compiled.config, document.kind, document.key).some
+        referrer_names = direct_referrers(self._compiled.config, document.kind, document.key).some
         if isinstance(document, Monitor):
-            return f"{document.protocol}:{getattr(document, 'port', None) or ''}", *users
+            return f"{document.protocol}:{getattr(document, 'port', None) or ''}", *referrer_names
         if isinstance(document, Pool):
-            return document.type, status.because, *(ref.address for ref in document.addresses), *users
-        return status.because, *users
+            return document.type, status.because, *(ref.address for ref in document.addresses), *referrer_names
+        return status.because, *referrer_names
 
 
 def _codes(document: Document, status: Status, config: Config) -> Iterator[str]:
+    """The codes that describe a row, such as `state:ok` and `ttl:60`."""
     if status.is_disabled:
         yield "state:disabled"
     elif document.kind == "address" and document.name in config.overrides:

@@ -26,13 +26,13 @@ router = V1Router("operations")
 
 @router.add("GET /brake", VIEWERS, "The changes that the brake holds")
 async def read_brake(node: ThisNode) -> BrakeStatus:
-    """Since when and why it holds changes, of which addresses, and its settings."""
+    """Since when and why the brake holds changes, which addresses they concern, and the brake's settings."""
     return brake_status(node)
 
 
 @router.add("POST /brake/release", OPERATORS, "Release the changes that the brake holds")
 async def release(request: Writing) -> Released:
-    """On every node; 404 if nothing is held on this one."""
+    """Releases the changes on every node. The status is 404 if nothing is held on the node that gets the request."""
     result = await request.submit(release_brake(request.node))
     return Released(result.revision)
 
@@ -45,7 +45,7 @@ async def read_cookies(node: ThisNode) -> CookieStatus:
 
 @router.add("POST /cookies/roll", ADMINS, "Rotate the secret for DNS cookies")
 async def roll(request: Writing) -> Rolled:
-    """On every node; cookies made with the previous secret stay valid."""
+    """Takes effect on every node. Cookies that were made with the previous secret stay valid."""
     result = await request.submit(rotate_cookie_secret())
     return Rolled(result.revision)
 
@@ -57,14 +57,15 @@ async def roll(request: Writing) -> Rolled:
     body={JSON: schema_reference(ContactGroup)},
 )
 async def try_unsaved_contact_group(request: Request, node: ThisNode) -> tuple[DeliveryResult, ...]:
-    """One attempt for each channel of the contact group in the body, and the results. Nothing is written."""
+    """Makes one attempt for each channel of the contact group in the body, and returns the results. Nothing is
+    written."""
     group = read_document(ContactGroup, await read_json(request), lambda path: "contact group")
     return await send_test(group, send=node.send_alert)
 
 
 @router.add("POST /contact_groups/{name}/test", OPERATORS, "Send a test message to a contact group")
 async def try_contact_group(node: ThisNode, name: str) -> tuple[DeliveryResult, ...]:
-    """One attempt for each of its channels, and the results."""
+    """Makes one attempt for each channel of the contact group, and returns the results."""
     group = node.config.contact_groups.get(name)
     if group is None:
         raise NotFound(Reason("not_found", kind="contact_group", name=name))

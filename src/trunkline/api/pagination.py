@@ -1,6 +1,8 @@
-"""Pages of long lists, in order of key, so that a write between two requests shifts no entry to another page.
+"""Pages of long lists. A page begins after a key, not at a position, so that a write between two requests does not make
+the client miss or repeat entries.
 
-The keys that a filter selects and the JSON of rows are cached: when a server fails, few of a thousand rows change.
+Two things are cached: the keys that a filter selects, and the JSON of each row. The latter helps because only a few of
+a thousand rows change when a server fails.
 """
 
 from __future__ import annotations
@@ -23,13 +25,13 @@ from trunkline.runtime.memory import Latest
 MAX_LIMIT = 1000
 
 MAX_SELECTIONS = 8
-"""Filters that are remembered: the least recently used is forgotten first."""
+"""The most filters whose selected keys are cached. The least recently used filter is forgotten first."""
 
 MAX_SEARCHED_IN_LOOP = 1000
-"""More objects than this are searched in a thread, so that health checks are not delayed."""
+"""A search through more objects than this runs in a thread, so that health checks are not delayed."""
 
 MAX_CACHED_ROWS = 10_000
-"""Rows in the cache, some 10 MB; above that it is cleared."""
+"""The most rows in the cache, which is about 10 MB. When it is full, it is cleared."""
 
 TOTAL_HEADER = "X-Total-Count"
 
@@ -91,37 +93,41 @@ class DomainPage(StatusPage):
 
 
 def list_of(row: type) -> dict[str, Any]:
-    """The options of a route that returns a page with rows of this type."""
+    """The options for `router.add` of a route that returns a page with rows of this type."""
     return {"response_model": GenericAlias(list, (row,)), "responses": LIST_RESPONSES}
 
 
 def page(
     request: Request, selection: Page, keys: Sequence[str], row: Callable[[str], bytes], revision: int | None = None
 ) -> Response:
-    """The rows of the page as a JSON list, one per line. The ETag is the `revision`, if the rows depend only on that,
-    or else a digest of their content."""
+    """The response with the selected page of `keys`, as a JSON list with one row per line. `row` encodes the row for a
+    key.
+
+    Pass `revision` if the rows depend only on the store's revision; it is then the ETag. Otherwise the ETag is a digest
+    of the rows.
+    """
     if revision is not None and matches_etag(request, revision):
         return not_modified(revision)
-    first = selection.first(keys)
-    shown = keys[first : first + selection.limit]
-    body = b"[%b]" % b",\n".join(map(row, shown))
+    first_index = selection.first(keys)
+    page_keys = keys[first_index : first_index + selection.limit]
+    body = b"[%b]" % b",\n".join(map(row, page_keys))
     etag = sha256(body).hexdigest()[:32] if revision is None else revision
     if matches_etag(request, etag):
         return not_modified(etag)
     response = json_response(body, etag)
     response.headers[TOTAL_HEADER] = str(len(keys))
-    if shown and first + len(shown) < len(keys):
+    if page_keys and first_index + len(page_keys) < len(keys):
         parameters = [
             (name, value) for name, value in request.query_params.multi_items() if name not in ("after", "skip")
         ]
-        next_query = urlencode([*parameters, ("after", shown[-1])])
+        next_query = urlencode([*parameters, ("after", page_keys[-1])])
         response.headers["Link"] = f'<?{next_query}>; rel="next"'
     return response
 
 
 class _Selection(NamedTuple):
     state: ref[object]
-    """What was searched."""
+    """A weak reference to the object that was searched: a Config or a Compiled."""
     keys: Sequence[str]
 
 
@@ -134,7 +140,8 @@ class SelectedKeys:
     async def find(
         self, state: object, filters: Hashable, search: Callable[[], Sequence[str]], size: int
     ) -> Sequence[str]:
-        """The keys that `search` returns for these filters. They are cached until `state` is a different object.
+        """The keys that `search` returns. They are cached under `filters`, for as long as `state` is the same Python
+        object.
 
         `size` is the number of objects to search.
         """
@@ -156,7 +163,8 @@ class RowCache:
         self._cached: dict[str, Latest[bytes]] = {}
 
     def row(self, key: str, dependencies: tuple[object, ...] | None, encode: Callable[[], bytes]) -> bytes:
-        """The row that `encode` returns. Without `dependencies` it is not cached."""
+        """The row that `encode` returns, from the cache if the `dependencies` are still the same objects. If
+        `dependencies` is None, the row is not cached."""
         if dependencies is None:
             return encode()
         if len(self._cached) >= MAX_CACHED_ROWS and key not in self._cached:

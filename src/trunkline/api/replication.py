@@ -48,7 +48,7 @@ router = V1Router("replication")
 T = TypeVar("T")
 
 MAX_CLOCK_LEAD = 60.0
-"""Seconds by which the clock of another node may be ahead."""
+"""Seconds by which the clock of another node may be ahead of this node's clock."""
 
 
 @router.add(
@@ -67,15 +67,15 @@ async def read_writes(
     digest: Annotated[str, Query(max_length=64, description="the digest of that write in the replica's history")],
     wait: Annotated[float, Query(ge=0, le=MAX_WAIT, description="seconds to wait for the first one")] = 0,
 ) -> Response:
-    """`forgotten` if the replica's last write is not in this node's history: one of the two stores was restored or
-    created again. Of a large object, `before` is empty. With the header X-Accepts-Diffs, a small change of a large
-    object is a diff of its JSON text."""
+    """`forgotten` is true if the replica's last write is no longer in this node's history, for example because one of
+    the two stores was restored or created again. For a large object, `before` is empty. With the header
+    X-Accepts-Diffs, a small change of a large object is sent as a diff of its JSON text."""
     store = node.store
     if not await is_known(store, after, digest):
         return respond(Writes((), forgotten=True))
     if await store.revision() <= after:
-        newer = node.wait_for_revision(after + 1, published=False, within=wait)
-        await until_shutdown(request, newer)
+        next_revision = node.wait_for_revision(after + 1, published=False, within=wait)
+        await until_shutdown(request, next_revision)
     writes = await next_writes(store, after, diffs=DIFFS_HEADER in request.headers)
     tokens = await used_tokens(store, after, writes)
     return await asyncio.to_thread(respond, Writes(writes, tokens=tokens))
@@ -89,7 +89,7 @@ async def read_earlier_writes(
     node: ThisNode,
     before: Annotated[int, Query(ge=1, description="the first revision in the replica's history")],
 ) -> Response:
-    """Newest first. With them the replica has the full history, even if this node is lost."""
+    """The newest write comes first. With these writes the replica has the full history, even if this node is lost."""
     writes = await earlier_writes(node.store, before, diffs=DIFFS_HEADER in request.headers)
     return await asyncio.to_thread(respond, writes, shape=tuple[SentWrite, ...])
 
@@ -110,7 +110,7 @@ async def write(request: Request, node: ThisNode) -> Revision:
 
 @router.add("GET /replication/revision", REPLICAS, "The revision of the last write")
 async def read_revision(node: ThisNode) -> Revision:
-    """A replica reads it before it makes a change, to wait until it has all earlier writes."""
+    """A replica reads the revision before it makes a change, and waits until it has all writes up to it."""
     return await node.store.revision()
 
 
@@ -145,8 +145,8 @@ async def exchange_promotion(request: Request, node: ThisNode) -> Promotion | No
 
 @router.add("POST /replication/nodes", REPLICAS, "Send the status of a replica, and read that of all nodes")
 async def note_replica(request: Request, node: ThisNode) -> tuple[Member, ...]:
-    """This node comes first in the list. From the first message on, the locations of both nodes count for the health
-    of servers."""
+    """The first status in the list is this node's. From a replica's first message on, the check results of both nodes
+    count for the health of servers."""
     replica = await _read(request, MEMBER)
     members = members_of(request)
     if replica.name == node.place:
@@ -154,13 +154,14 @@ async def note_replica(request: Request, node: ThisNode) -> tuple[Member, ...]:
         raise Conflict(f"both nodes are named {node.place}: start the replica with another --place")
     is_listed = replica.name in node.config.nodes
     is_joining = replica.role is NodeRole.REPLICA and members.role is not NodeRole.REPLICA
-    # If an unlisted replica is ahead, this node has lost documents, and must not write until an operator has decided.
+    # If a replica is ahead but not listed, this node has lost documents. It then must not write, not even to add the
+    # replica, until an operator has decided.
     if is_joining and (is_listed or replica.revision <= await node.store.revision()):
         await join_with_replica(members, replica)
     own_status = members.this()
     others = sorted(members.others(), key=lambda member: member.name)
     members.note_sent(own_status.revision)
-    members.note(replica)  # after `others`, which may have the status of another process with that name
+    members.note(replica)  # only now, so that `others` still shows another process that may use the replica's name
     return own_status, *others
 
 
@@ -196,7 +197,8 @@ async def read_reports(
     response_class=Response,
 )
 async def read_line_table(node: ThisNode) -> Response:
-    """Empty for the built-in table, which every node has. A header says when it was chosen."""
+    """The body is empty for the built-in table, which every node has. The header X-In-Use-Since says when the table was
+    chosen."""
     archive, since = await read_shared_table(node)
     return Response(archive, headers={SINCE_HEADER: repr(since)}, media_type="application/x-tar")
 
@@ -209,7 +211,8 @@ async def take_line_table(
         float, Query(ge=0, allow_inf_nan=False, description="when it was chosen, in seconds since the epoch")
     ],
 ) -> float:
-    """The table is used only if it was chosen later than this node's table. Returns when the newer one was chosen."""
+    """The table is used only if it was chosen later than this node's table. The response is the time at which the newer
+    of the two tables was chosen."""
     if since > time.time() + MAX_CLOCK_LEAD:
         raise BadRequest("the line table was chosen in the future: set the clocks of both nodes")
     try:
@@ -219,14 +222,15 @@ async def take_line_table(
     return node.line_tables.chosen_since
 
 
-def _refuse_unreadable(edits: Sequence[Edit], present: Config) -> None:
-    """Raises BadRequest for edits that this node could not read back from its store, which would prevent a restart."""
+def _refuse_unreadable(edits: Sequence[Edit], config: Config) -> None:
+    """Raises BadRequest for edits that this node could not read back from its store. Once stored, they would keep the
+    node from restarting."""
     try:
         require_distinct(edits)
         for edit in edits:
             if edit.kind not in KINDS or edit.body is None:
                 continue
-            document = document_of(edit.kind, edit.key, edit.body, present)
+            document = document_of(edit.kind, edit.key, edit.body, config)
             if document.key != edit.key:
                 raise ValueError(f"{edit.kind} {edit.key} has another name in its body")
     except (ValueError, TypeError, AttributeError, StoreUnreadable) as error:

@@ -1,4 +1,4 @@
-"""The routes of each kind of objects: list them, and read, put, patch or delete one."""
+"""The routes that every kind of object has: list the objects, and read, put, patch or delete one."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ ParsedObject = tuple[Document, tuple[Problem, ...]]
 
 @dataclass(frozen=True)
 class Resource:
-    """The routes for one object of a kind."""
+    """The handlers that read, put, patch and delete one object of the kind `model`."""
 
     model: type[Document]
 
@@ -78,28 +78,33 @@ class Resource:
         def patched(stored: Document) -> ParsedObject:
             return self._parse(bodies.merge_patch(stored.model_dump(mode="json"), patch), request.http)
 
-        # Patching a large zone takes many seconds, so it is done in advance, while other changes need not wait.
-        known = request.node.config.documents.get(key)
-        patched_ahead = None
-        if isinstance(known, Zone) and known.is_large:
-            document, warnings = await asyncio.to_thread(patched, known)
+        # Patching a large zone takes many seconds. So it is done before the change is submitted, while other changes
+        # can still be made. The result is used only if the zone is still the same by then.
+        stored_earlier = request.node.config.documents.get(key)
+        patched_earlier = None
+        if isinstance(stored_earlier, Zone) and stored_earlier.is_large:
+            document, warnings = await asyncio.to_thread(patched, stored_earlier)
             (document,) = await parse_large_zones([document], request.node.config)
-            patched_ahead = document, warnings
+            patched_earlier = document, warnings
 
-        def derive(present: Config) -> Draft:
-            stored = require_document(present, key)
-            document, warnings = patched_ahead if patched_ahead and stored is known else patched(stored)
-            return draft_of([document], present, warnings)
+        def derive(config: Config) -> Draft:
+            stored = require_document(config, key)
+            if patched_earlier and stored is stored_earlier:
+                document, warnings = patched_earlier
+            else:
+                document, warnings = patched(stored)
+            return draft_of([document], config, warnings)
 
         return await self._write(request, Change(derive))
 
     async def delete(self, request: Writing) -> Response:
-        """409 if other objects refer to it."""
+        """The status is 409 if other objects refer to this object."""
         key = self.model.kind, self._name_in(request.http)
         return bodies.respond(await request.submit(delete(*key), request.precondition_for(key)))
 
     async def _write(self, request: ChangeRequest, change: Change) -> Response:
-        """The ETag of the response is the object's revision, unless the object has been written again since."""
+        """Submits the change. The ETag of the response is the object's new revision. There is no ETag if another
+        request has written the object again since."""
         key = self.model.kind, self._name_in(request.http)
         result = await request.submit(change, request.precondition_for(key))
         is_created = any(written.what is ChangeKind.CREATED for written in result.documents)
@@ -108,15 +113,16 @@ class Resource:
         return bodies.respond(result, status=201 if is_created else 200, etag=etag)
 
     def _name_in(self, request: Request) -> str:
-        """The name in the path, followed by the record type for an access domain. Domain names may be in any case, with
-        or without a final dot."""
+        """The key of the object that the path names: its name, or NAME/TYPE for an access domain. A domain name in the
+        path may be in any case, with or without a final dot."""
         name, *record_type = request.path_params.values()
         if self.model in (Zone, AccessDomain):
             name = name_in_path(name)
         return "/".join([name, *map(str.upper, record_type)])
 
     def _parse(self, data: Any, request: Request) -> ParsedObject:
-        """The object with this data and the name in the path; raises DocumentError."""
+        """Validates `data` as an object, and returns it with warnings. If the data has no name, the name in the path is
+        used. Raises DocumentError."""
         name = self._name_in(request)
         source = f"{self.model.kind} {name}"
         data_with_name = {**request.path_params, **data} if isinstance(data, Mapping) else data
@@ -126,7 +132,8 @@ class Resource:
         return document, coerced_booleans(document, data_with_name, lambda path: source)
 
     def _size_of(self, data: Any) -> int:
-        """The number of entries in the longest list of an object; zones always count as large."""
+        """An estimate of the work of parsing, for `off_loop`: the length of the object's longest list. Zones always
+        count as large."""
         if self.model is Zone or not isinstance(data, Mapping):
             return MAX_OBJECTS_IN_LOOP + 1
         return max((len(value) for value in data.values() if isinstance(value, list)), default=0)
@@ -138,7 +145,7 @@ def shown_to(caller: Principal, document: Document) -> Document:
 
 
 def name_in_path(text: str) -> str:
-    """A domain name in normal form; raises NotFound."""
+    """Normalizes a domain name from the path of a request. Raises NotFound if it is not a valid name."""
     try:
         return normalize_name(text)
     except ValueError as error:
@@ -146,6 +153,7 @@ def name_in_path(text: str) -> str:
 
 
 def _add_list(section: str, model: type[Document]) -> None:
+    """Adds the route that lists the objects of one kind."""
     kind = model.kind
     selected_filter = Depends(FILTERS.get(model, Filter))
     summary = f"List all objects of the kind {kind.replace('_', ' ')}"
@@ -162,9 +170,12 @@ def _add_list(section: str, model: type[Document]) -> None:
         config = node.config
         keys = config.sorted_keys(kind)
         if not matching.is_empty:
-            selected: SelectedKeys = request.app.state.selected_keys
-            keys = await selected.find(
-                config, (kind, matching), lambda: list(matching_keys(config, kind, matching)), len(keys)
+            key_cache: SelectedKeys = request.app.state.selected_keys
+            keys = await key_cache.find(
+                state=config,
+                filters=(kind, matching),
+                search=lambda: list(matching_keys(config, kind, matching)),
+                size=len(keys),
             )
 
         def row(key: str) -> bytes:
@@ -174,6 +185,7 @@ def _add_list(section: str, model: type[Document]) -> None:
 
 
 def _add_resource(section: str, model: type[Document]) -> None:
+    """Adds the routes for a single object of one kind."""
     resource = Resource(model)
     title = model.kind.replace("_", " ")
     name = "{name:path}" if model in (Zone, AccessDomain) else "{name}"  # domain names may contain a slash (RFC 2317)
@@ -207,8 +219,9 @@ def _add_resource(section: str, model: type[Document]) -> None:
 
 
 def _parameters(path: str) -> list[dict[str, Any]]:
-    parts = re.findall(r"{(\w+)(?::path)?}", path)
-    return [{"name": part, "in": "path", "required": True, "schema": {"type": "string"}} for part in parts]
+    """Describes the parameters in a path for OpenAPI. FastAPI cannot, because the handlers do not declare them."""
+    names = re.findall(r"{(\w+)(?::path)?}", path)
+    return [{"name": name, "in": "path", "required": True, "schema": {"type": "string"}} for name in names]
 
 
 for _section, _model in SECTIONS.items():

@@ -1,6 +1,6 @@
 """What all routes under /v1 have in common: a token with the right role, no unknown parameters, the same error format.
 
-A misspelled filter must not return everything, so an unknown parameter is an error.
+An unknown parameter is an error, because a misspelled filter would otherwise return everything.
 """
 
 from __future__ import annotations
@@ -26,7 +26,8 @@ F = TypeVar("F", bound=Callable[..., Any])
 PREFIX = "/v1"
 
 FORWARDED_BY_REPLICAS = frozenset({"POST /nodes/promote"})
-"""Admins' requests that replicas forward to other nodes. A refusal of these suggests only an admin's token."""
+"""Routes that admins call, and that also accept a replica's token only because replicas forward the request. If such a
+request is refused, the error names only the role admin."""
 
 JSON = "application/json"
 
@@ -49,8 +50,8 @@ Contains = Annotated[str | None, Query(max_length=200)]
 class V1Router(APIRouter):
     """Routes under /v1.
 
-    Routers are not nested: FastAPI would build each route again, which takes a third of the node's start time, and
-    again during the first request.
+    Routers are not nested with `include_router`. FastAPI would then build each route again at the start, which takes a
+    third of the node's start time, and once more during the first request.
     """
 
     def __init__(self, *tags: str) -> None:
@@ -61,8 +62,8 @@ class V1Router(APIRouter):
     ) -> Callable[[F], F]:
         """The decorator for a route such as "GET /status". `options` are passed on to FastAPI.
 
-        The `roles` are checked before the body is read; `submit` checks which objects they may write. `body` describes
-        the request for OpenAPI.
+        The caller must have one of the `roles`. That is checked before the body is read; which objects the caller may
+        write is checked later, by `submit`. `body` describes the request body for OpenAPI.
         """
 
         async def require_role(caller: Caller) -> None:
@@ -71,23 +72,23 @@ class V1Router(APIRouter):
 
         method, path = route.split()
         role_names = [role for role in Role if role in roles]
-        extra = options.pop("openapi_extra", {}) | {"x-roles": role_names}
+        openapi_extra = options.pop("openapi_extra", {}) | {"x-roles": role_names}
         if body:
-            extra["requestBody"] = lambda: _request_body(body() if callable(body) else body)
+            openapi_extra["requestBody"] = lambda: _request_body(body() if callable(body) else body)
         guards = [Depends(require_role), Depends(refuse_unknown)]
         return self.api_route(
-            path, methods=[method], summary=summary, dependencies=guards, openapi_extra=extra, **options
+            path, methods=[method], summary=summary, dependencies=guards, openapi_extra=openapi_extra, **options
         )
 
 
 def allowed_routes(routes: Iterable[BaseRoute], role: Role) -> tuple[str, ...]:
     """The routes under /v1 that the role may use, each as method and path, such as "GET /status"."""
-    allowed = []
+    allowed_names = []
     for route in routes:
         if isinstance(route, LateRoute) and role in route.roles:
             path = route.path_format.removeprefix(PREFIX)
-            allowed += [f"{method} {path}" for method in route.methods or ()]
-    return tuple(allowed)
+            allowed_names += [f"{method} {path}" for method in route.methods or ()]
+    return tuple(allowed_names)
 
 
 def schema_reference(model: type) -> dict[str, str]:
@@ -100,7 +101,7 @@ def _request_body(schemas: Schemas) -> dict[str, Any]:
 
 
 class LateRoute(APIRoute):
-    """A route that FastAPI builds with its first request, or for the OpenAPI document.
+    """A route that is not built until its first request arrives, or the OpenAPI document is requested.
 
     Building all routes would take half of a node's start time and a fifth of its memory, and most nodes use few of
     them.
@@ -110,7 +111,8 @@ class LateRoute(APIRoute):
 
     def __init__(self, path: str, endpoint: Callable[..., Any], **options: Any) -> None:
         self._options = options
-        # Only the attributes that lists of routes and `matches` read are set. Reading any other builds the route.
+        # Set only the attributes that are needed to list routes and to match a path. Reading any other attribute builds
+        # the route; see `__getattr__`.
         self.path = path
         self.endpoint = endpoint
         self.methods = set(options["methods"] or ["GET"])
@@ -121,7 +123,8 @@ class LateRoute(APIRoute):
 
     def __getattr__(self, name: str) -> Any:
         """Builds the route when an attribute is read that is not set yet."""
-        if name == "_options" or "app" in vars(self):  # a route that is built has `app`
+        # `app` exists once the route is built, so then the attribute really is missing.
+        if name == "_options" or "app" in vars(self):
             raise AttributeError(name)
         extra = self._options["openapi_extra"]
         extra = {part: content() if callable(content) else content for part, content in extra.items()}
@@ -131,20 +134,23 @@ class LateRoute(APIRoute):
 
 
 async def refuse_unknown(request: Request) -> None:
-    """Raises DocumentError with each unknown parameter and the most similar known one."""
+    """Raises DocumentError if the query has unknown parameters. For each, the error suggests the most similar known
+    name."""
     route: APIRoute = request.scope["route"]
-    known = tuple(dict.fromkeys(_names(route.dependant)))
-    problems = [_unknown(name, known) for name in dict.fromkeys(request.query_params) if name not in known]
+    known_names = tuple(dict.fromkeys(_query_parameter_names(route.dependant)))
+    problems = [
+        _unknown_parameter(name, known_names) for name in dict.fromkeys(request.query_params) if name not in known_names
+    ]
     if problems:
         raise DocumentError(problems)
 
 
-def _names(dependant: Dependant) -> Iterator[str]:
+def _query_parameter_names(dependant: Dependant) -> Iterator[str]:
     yield from (field.alias for field in dependant.query_params)
     for dependency in dependant.dependencies:
-        yield from _names(dependency)
+        yield from _query_parameter_names(dependency)
 
 
-def _unknown(name: str, known: tuple[str, ...]) -> Problem:
+def _unknown_parameter(name: str, known_names: tuple[str, ...]) -> Problem:
     reason = Reason("unknown_parameter")
-    return Problem("query", name[:80], reason.with_remedy(nearest(name, known)) if known else reason)
+    return Problem("query", name[:80], reason.with_remedy(nearest(name, known_names)) if known_names else reason)

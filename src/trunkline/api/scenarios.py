@@ -45,19 +45,22 @@ async def read_scenarios() -> list[Preset]:
 
 
 def _add_scenario(code: str, model: type[Scenario]) -> None:
-    """Viewers may make a dry run; writing needs more."""
+    """Adds the route that sets up one scenario. It admits viewers, so that they can make a dry run. If they try to
+    write, `submit` refuses that."""
     route = f"POST /scenarios/{code}"
     summary = f"Set up a scenario: {model.summary}"
 
     @router.add(route, VIEWERS, summary, lambda: {JSON: schema_of(model)}, response_model=ScenarioSetUp)
     async def set_up_scenario(request: Writing, dry_run: DryRun = False) -> Response:
-        """Writes all objects or none; existing ones are an error. Without parameters it sets up an example."""
+        """Writes all objects of the scenario, or none. It is an error if one of them exists already. Without
+        parameters, it sets up an example."""
         node = request.node
         scenario = await asyncio.to_thread(read_scenario, code, await read_json(request.http))
         change = set_up(scenario)
         if dry_run:
             prepared = await asyncio.to_thread(prepare, node, change, request.caller, node.config)
-            return _respond(prepared.draft.put, None, remaining_steps(node.config, scenario, prepared.draft.put))
+            documents = prepared.draft.put
+            return _respond(documents, result=None, next_steps=remaining_steps(node.config, scenario, documents))
         result = await request.submit(change)
         written_keys = {(written.kind, written.key) for written in result.documents}
         created = [document for document in scenario.documents() if key_of(document) in written_keys]

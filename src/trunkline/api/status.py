@@ -41,20 +41,21 @@ router = V1Router("status")
 
 @router.add("GET /status", ALL, "The status of the node")
 async def read_status(node: ThisNode) -> NodeStatus:
-    """Whether it is ready and why, its revision, its objects, its DNS addresses, and what the brake holds."""
+    """Whether the node is ready and why, its revision, its objects, its DNS addresses, and what the brake holds."""
     return status.node_status(node)
 
 
 @router.add("GET /summary", VIEWERS, "The number of objects and health checks")
 async def read_summary(node: ThisNode) -> Summary:
-    """Objects by section, health checks, health checks times the locations that run them, and how many addresses,
-    pools and access domains are enabled and available."""
+    """The number of objects in each section, the number of health checks, that number multiplied by the locations that
+    run them, and how many addresses, pools and access domains are enabled and available."""
     return await asyncio.to_thread(status.summary, node)
 
 
 @router.add("GET /traffic", VIEWERS, "The number of queries")
 async def read_traffic(node: ThisNode) -> Traffic:
-    """Queries in total, by access domain and by line, since the process started: two responses make a rate."""
+    """The number of queries since the process started: in total, by access domain and by line. To get a rate, subtract
+    two responses."""
     return traffic(node.engine, time.time())
 
 
@@ -64,8 +65,9 @@ async def read_loads(
     address: Annotated[list[str] | None, Query(description="only this address", max_length=100)] = None,
     pool: Annotated[list[str] | None, Query(description="only this pool and its addresses", max_length=100)] = None,
 ) -> Loads:
-    """The queries of the last minute at this node, divided as the present answers divide them: a query counts for the
-    address that comes first in its answer. Without parameters, all addresses and pools that get any."""
+    """The queries of the last minute at this node, distributed among addresses and pools as the current answers would
+    distribute them. A query counts for the address that comes first in its answer. Without parameters, the response has
+    all addresses and pools that get queries."""
     return await asyncio.to_thread(present_loads, node.recorder.meter, node.published, address or (), pool or ())
 
 
@@ -87,7 +89,8 @@ async def read_zones(
     announcements: Announcements = request.app.state.announcements
 
     def row(key: str) -> bytes:
-        return encode(zone_status(config, key, counts, announcements.failures(config.zones[key])), ZoneStatus)
+        notify_failures = announcements.failures(config.zones[key])
+        return encode(zone_status(config, key, counts, notify_failures), ZoneStatus)
 
     return page(request, selection, keys, row)
 
@@ -131,27 +134,27 @@ for _model in (Monitor, Address, Pool, AccessDomain):
 async def _page_with_rates(request: Request, node: Node, selection: DomainPage, keys: Sequence[str]) -> Response:
     """A page of access domains with their query rates. Rates change all the time, so nothing here is cached."""
     config = node.compiled_config
-    counted = await asyncio.to_thread(node.recorder.meter.read)
+    reading = await asyncio.to_thread(node.recorder.meter.read)
     queries: Counter[str] = Counter()
 
     def count_and_order() -> Sequence[str]:
-        for (key, _), by_line in counted.counts.items():
+        for (key, _), by_line in reading.counts.items():
             queries[key] += sum(by_line)
         if selection.order == "queries":
             return sorted(keys, key=lambda key: -queries[key])
         return keys
 
-    ordered = await asyncio.to_thread(count_and_order)
-    present = node.compiled_config
-    if present is not config:
-        ordered = [key for key in ordered if key in present.access_domains]
+    ordered_keys = await asyncio.to_thread(count_and_order)
+    newest_config = node.compiled_config
+    if newest_config is not config:  # access domains may have been deleted while the threads ran
+        ordered_keys = [key for key in ordered_keys if key in newest_config.access_domains]
 
     def row(key: str) -> bytes:
-        is_unknown = key not in queries and counted.left_out > 0
-        rate = None if is_unknown else counted.rate(queries[key])
+        is_unknown = key not in queries and reading.left_out > 0  # its queries may be among those that are left out
+        rate = None if is_unknown else reading.rate(queries[key])
         return encode(replace(access_domain(node, key), queries_per_second=rate), DomainStatus)
 
-    return page(request, selection, ordered, row)
+    return page(request, selection, ordered_keys, row)
 
 
 async def selected_keys(
@@ -163,7 +166,7 @@ async def selected_keys(
     order: Order = "key",
     mentions: Mentions = (),
 ) -> Sequence[str]:
-    """The keys of the rows that match."""
+    """The keys of the objects of one kind that match all filters and mentions, in the requested order."""
     compiled = node.published.compiled
     config = compiled.config
     all_keys = config.sorted_keys(kind)
@@ -172,18 +175,19 @@ async def selected_keys(
 
     def search() -> Sequence[str]:
         statuses = status.statuses(node, kind)
-        words = Search(compiled, mentions)
-        matching = {}
+        mention_search = Search(compiled, mentions)
+        matching_statuses = {}
         for key in matching_keys(config, kind, document_filter):
             row_status = statuses.get(key)
-            if row_status and status_filter.matches(row_status) and words.matches(kind, key, row_status):
-                matching[key] = row_status
-        return status.by_severity(matching) if order == "severity" else list(matching)
+            if row_status and status_filter.matches(row_status) and mention_search.matches(kind, key, row_status):
+                matching_statuses[key] = row_status
+        return status.by_severity(matching_statuses) if order == "severity" else list(matching_statuses)
 
-    selected: SelectedKeys = request.app.state.selected_keys
+    key_cache: SelectedKeys = request.app.state.selected_keys
     filters = kind, document_filter, status_filter, mentions, order
-    keys = await selected.find(compiled, filters, search, len(all_keys))
-    present = node.compiled_config
-    if present is config:
+    keys = await key_cache.find(compiled, filters, search, len(all_keys))
+    newest_config = node.compiled_config
+    if newest_config is config:
         return keys
-    return [key for key in keys if (kind, key) in present.documents]
+    # Objects may have been deleted during the search.
+    return [key for key in keys if (kind, key) in newest_config.documents]

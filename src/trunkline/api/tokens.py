@@ -29,7 +29,7 @@ router = V1Router("tokens")
 
 
 MAX_EXPIRES = 250_000_000_000
-"""The latest expiry, in seconds since the epoch: the year 9892. Larger values are probably milliseconds."""
+"""The latest allowed expiry, in seconds since the epoch: the year 9892. A larger value is probably in milliseconds."""
 
 
 class NewToken(Part):
@@ -42,7 +42,8 @@ class NewToken(Part):
 
 
 def _body() -> Schemas:
-    """The schema of the body for OpenAPI, which refers to the schema of roles in responses."""
+    """The schema of the body for OpenAPI. The schema of Role is only referred to, because responses already define
+    it."""
     schema = NewToken.model_json_schema(ref_template="#/components/schemas/{model}")
     del schema["$defs"]
     return {JSON: schema}
@@ -58,7 +59,8 @@ async def read_me(request: Request, caller: Caller) -> Holder:
 
 @router.add("POST /logins", VIEWERS, "Record a login to the console", status_code=204, response_class=Response)
 async def record_login(request: Request, caller: Caller) -> None:
-    """The console sends it, so that the node's log and metrics have its logins. Nothing else happens."""
+    """The console calls this route after each login, so that logins appear in the node's log and metrics. It has no
+    other effect."""
     request.app.state.access_log.logged_in(client_address(request), caller.name)
 
 
@@ -74,8 +76,10 @@ async def make_token(request: Writing) -> MadeToken:
     token = _read_new_token(await read_json(request.http), request.node.config.locations)
     secret = new_secret()
     await request.submit(create_token(token.name, secret, expires=token.expires, role=token.role, location=token.place))
+    # A request that is repeated with its idempotency key stores nothing, so its new secret is not the token's secret.
     is_first_request = has_secret(request.node.config, token.name, secret)
-    return MadeToken(token.name, token.expires, secret if is_first_request else None, token.role, token.place)
+    returned_secret = secret if is_first_request else None
+    return MadeToken(token.name, token.expires, returned_secret, token.role, token.place)
 
 
 @router.add("DELETE /tokens/{name}", ADMINS, "Revoke a token", status_code=204, response_class=Response)
@@ -90,7 +94,7 @@ def _read_new_token(data: Any, locations: Container[str]) -> NewToken:
     def refusal(field: str, reason: Reason) -> DocumentError:
         return DocumentError([Problem(f"token {token.name}", field, reason)])
 
-    for reason in invisible_characters(token.name):
+    for reason in invisible_characters(token.name):  # raises for the first reason, if there is one
         raise refusal("name", reason)
     if token.expires is not None and token.expires <= time.time():
         raise refusal("expires", Reason("in_the_past"))
