@@ -52,7 +52,7 @@ def _add_scenario(code: str, model: type[Scenario]) -> None:
 
     @router.add(route, VIEWERS, summary, lambda: {JSON: schema_of(model)}, response_model=ScenarioSetUp)
     async def set_up_scenario(request: Writing, dry_run: DryRun = False) -> Response:
-        """Writes all objects of the scenario, or none. It is an error if one of them exists already. Without
+        """Writes all objects of the scenario, or none. It is an error if one of them already exists. Without
         parameters, it sets up an example."""
         node = request.node
         scenario = await asyncio.to_thread(read_scenario, code, await read_json(request.http))
