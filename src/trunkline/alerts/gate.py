@@ -37,7 +37,7 @@ class Decision:
 
 @dataclass(slots=True)
 class _Sent:
-    """What the alerts that were sent have said about a subject."""
+    """The state of a subject according to the alerts that were sent."""
 
     severity: Severity | None = None
     """The worst severity since the subject failed; None if it has recovered."""

@@ -111,7 +111,7 @@ Write = Callable[[TextLimit], Message]
 """A function that composes a message to fit the text limit of a service."""
 
 Fits = Callable[[str], bool]
-"""A function that tells whether a text is within a limit."""
+"""A function that checks whether a text is within a limit."""
 
 
 def message_of_all(alerts: Sequence[Alert], limit: TextLimit) -> Message:
@@ -151,7 +151,7 @@ def _footer(alerts: Sequence[Alert]) -> str:
 
 
 def fitted(title: str, limit: TextLimit, write: Callable[[Fits], str], footer: str = "") -> Message:
-    """A message within the limit. `write` gets a function that tells whether a body fits, and returns such a body.
+    """A message within the limit. `write` gets a function that checks whether a body fits, and returns such a body.
     `footer` is added if there is room.
 
     If there is hardly any room, the title is sent as the body.

@@ -88,7 +88,7 @@ async def is_known(store: Store, revision: Revision, digest: str) -> bool:
 async def earlier_writes(store: Store, before: Revision, *, diffs: bool = False) -> tuple[SentWrite, ...]:
     """The last writes before a revision, newest first. They stay within MAX_WRITES, MAX_CHANGES and MAX_RESPONSE_BYTES,
     except that the first write is returned whatever its size."""
-    # The summaries have only one change each. They are cheap to read, and tell how many whole writes fit.
+    # The summaries have only one change each. They are cheap to read, and show how many whole writes fit.
     summaries = await store.history(limit=MAX_WRITES, before=before, changes=1)
     change_counts = (len(write.changes) + write.left_out for write in summaries)
     write_count = _count_within(change_counts, MAX_CHANGES)

@@ -92,7 +92,7 @@ class Members:
     def note(self, sender: Member, others: Iterable[Member] = ()) -> None:
         """Stores the status of the sender. `others` are statuses that the sender relays; each is stored unless a newer
         status of its node is known."""
-        # The release that added raised serials also added `asks_to_take_over`, so that field tells the releases apart.
+        # The release that added raised serials also added `asks_to_take_over`, so that field identifies that release.
         self._ignores_raised_serials[sender.name] = not sender.asks_to_take_over
         for member, contact_time in self.note_running(sender, others):
             is_newer = contact_time >= self._last_contact.get(member.name, contact_time)
@@ -225,7 +225,7 @@ class Members:
         """The nodes that act as the primary at the same time. Only nodes whose messages reach this node are noticed.
 
         The result is empty if there is only one primary. It is also empty once there has been a promotion, because the
-        promotion tells all nodes which one is the primary.
+        promotion names the primary for all nodes.
         """
         return () if self.primary else self._primaries.concurrent(NodeRole.PRIMARY, time.monotonic())
 
@@ -276,7 +276,7 @@ class Members:
 
     def _is_held(self, revision: int, lagging: Iterable[Member]) -> bool:
         """Whether the rollout is held at a lagging node. False if this node has not got the revision and cannot
-        tell."""
+        know."""
         if self.node.config.revision < revision or self.node.staged.is_urgent(revision):
             return False
         return any(member.rollout is RolloutState.HELD and member.revision >= revision for member in lagging)

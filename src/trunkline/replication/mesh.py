@@ -60,8 +60,8 @@ class Mesh:
             group.create_task(Exchanges(self._node, self._members, self._url, connect).run())
 
     async def _allow_diffs(self) -> None:
-        """Tells the source how to find out whether all nodes can read diffs. This is repeated, because the store gets a
-        new source each time it is opened."""
+        """Gives the source a function that checks whether all nodes can read diffs. This is repeated, because the store
+        gets a new source each time it is opened."""
         while True:
             if source := _etcd_of(self._node):
                 source.do_all_read_diffs = partial(self._members.schemas.all_support, DIFFS)

@@ -214,7 +214,7 @@ class OtherNodes:
     async def take_writes(self, promotion: Promotion) -> None:
         """Copies all writes that this node lacks. Call it before `promotion` is written.
 
-        The other nodes are told of the promotion first. They then stop copying from the former primary, which they may
+        The other nodes learn of the promotion first. They then stop copying from the former primary, which they may
         still reach although this node cannot.
         """
         if promotion.url:

@@ -1,4 +1,4 @@
-"""Finds nodes that run with the same name, such as a virtual machine and its clone. Also tells whether one node can
+"""Finds nodes that run with the same name, such as a virtual machine and its clone. Also checks whether one node can
 connect to another."""
 
 from __future__ import annotations
