@@ -107,6 +107,18 @@ def test_a_difference_turns_one_text_into_the_other(before: str, edits: list[tup
     assert diff is None or apply_diff(before, diff) == after
 
 
+def test_parts_after_a_long_run_of_changed_records_are_kept() -> None:
+    records = [f'{{"name":"h{number}","ttl":60}},' for number in range(100_000)]
+    before = "".join(records)
+    records[5000:12_000] = [record.replace(":60", ":300") for record in records[5000:12_000]]
+    after = "".join(records)
+    (changed_range,) = changed_ranges(cut(before), after)
+    assert text_parts.MAX_INSERTION_LENGTH < len(changed_range.text) < len(after) / 4
+    diff = diff_between(before, after)
+    assert diff is not None
+    assert apply_diff(before, diff) == after
+
+
 @pytest.mark.parametrize("replacement", [Replacement(0, "x", ""), Replacement(9, "", "x"), Replacement(-1, "", "x")])
 def test_a_difference_that_does_not_fit_is_refused(replacement: Replacement) -> None:
     with pytest.raises(EntryUnreadable, match="does not fit"):

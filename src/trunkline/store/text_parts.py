@@ -48,19 +48,22 @@ def changed_ranges(parts: Sequence[str], new_text: str) -> Iterator[ChangedRange
     """The ranges in which the new text differs from the parts, in ascending order."""
     position = 0
     first_unmatched = 0
+    skipped_length = 0
     for index, part in enumerate(parts):
-        part_start = find_part(part, new_text, position)
+        part_start = find_part(part, new_text, position, skipped_length)
         if part_start < 0:
+            skipped_length += len(part)
             continue
         if index > first_unmatched or part_start > position:
             yield ChangedRange(first_unmatched, index, position, new_text[position:part_start])
         first_unmatched = index + 1
         position = part_start + len(part)
+        skipped_length = 0
     if first_unmatched < len(parts) or position < len(new_text):
         yield ChangedRange(first_unmatched, len(parts), position, new_text[position:])
 
 
-def find_part(part: str, text: str, position: int, skipped_length: int = 0) -> int:
+def find_part(part: str, text: str, position: int, skipped_length: int) -> int:
     """Where the part begins in the text, at `position` or soon after; -1 if it is not found.
 
     `skipped_length` is the total length of the directly preceding parts that were not found. Their changed text may
