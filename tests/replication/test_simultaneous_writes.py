@@ -302,3 +302,13 @@ async def test_bulk_edit_that_seems_to_change_nothing_is_made_after_a_newer_writ
     await request(writers.far, change, idempotency_key=IdempotencyKey.of("a", b""))
     await writers.agree()
     assert writers.near.config.access_domains[ONE.key].enabled
+
+
+async def test_bulk_edit_includes_an_access_domain_that_only_seems_to_need_no_change(writers: Writers) -> None:
+    keys = [ONE.key, "two.example.com/A"]
+    await request(writers.near, edit_access_domains([ONE.key], BulkEdit(keys=None, ttl=30)))
+    await writers.agree()
+    writers.first = [partial(request, change=edit_access_domains([ONE.key], BulkEdit(keys=None, ttl=90)))]
+    await request(writers.far, edit_access_domains(keys, BulkEdit(keys=None, ttl=30)))
+    await writers.agree()
+    assert [writers.near.config.access_domains[key].ttl for key in keys] == [30, 30]

@@ -28,10 +28,14 @@ def edit_access_domains(keys: Sequence[str], edit: BulkEdit) -> Change:
             _require_pools(present, edit.pool)
         require_access_domains(present, keys)
         domains = list(edited((present.access_domains[key] for key in keys), edit))
-        if not (edit.pool and edit.pool.delete):
-            return Draft(put=domains, refusal=_refusal)
-        _require_unused(present.changed(domains, (), present.revision), edit.pool.old)
-        return Draft(put=domains, deleted=[(Pool.kind, edit.pool.old)], refusal=_refusal)
+        # The others are written as they are, so that the store notices if another node has changed them.
+        edited_keys = {domain.key for domain in domains}
+        unchanged = [present.access_domains[key] for key in keys if key not in edited_keys]
+        deleted = []
+        if edit.pool and edit.pool.delete:
+            _require_unused(present.changed(domains, (), present.revision), edit.pool.old)
+            deleted.append((Pool.kind, edit.pool.old))
+        return Draft(put=domains, deleted=deleted, carried_over=unchanged, refusal=_refusal)
 
     return Change(derive)
 
