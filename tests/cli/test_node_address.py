@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import fcntl
+import socket
 import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -15,7 +16,7 @@ from typer import BadParameter, Typer
 from typer.testing import CliRunner, Result
 
 from tests.support.node_process import NodeProcess
-from trunkline.cli import node_address, node_client
+from trunkline.cli import node_address, node_client, session
 from trunkline.cli.node_address import read_token_file
 from trunkline.client import plain_http_warning
 from trunkline.reasons.reason import Reason
@@ -243,3 +244,19 @@ def test_a_slow_node_is_reported_once(cli: Typer, monkeypatch: pytest.MonkeyPatc
     assert ended.stderr.startswith(f"waiting for {slow.url} ...\n")
     assert ended.stderr.count("waiting") == 1
     assert ended.stdout == ""
+
+
+@pytest.mark.parametrize(("command", "may_be_applied"), [("apply", True), ("plan", False)])
+def test_a_node_that_is_too_busy_is_not_blamed_on_the_url(
+    cli: Typer, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, command: str, may_be_applied: bool
+) -> None:
+    monkeypatch.setattr(session, "REQUEST_TIMEOUT", 0.1)
+    file = tmp_path / "gtm.yaml"
+    file.write_text("addresses: [{name: a, endpoint: 192.0.2.1}]")
+    with socket.create_server(("127.0.0.1", 0)) as busy:  # the kernel accepts connections, and nothing responds
+        url = f"http://127.0.0.1:{busy.getsockname()[1]}"
+        ended = run(cli, command, str(file), "--url", url, "--token", "x")
+    assert ended.exit_code == 7
+    assert ended.stderr.startswith(f"{url} accepted the connection, but did not respond within 0.1 s")
+    assert "--url" not in ended.stderr
+    assert ("may still be applied" in ended.stderr) == may_be_applied

@@ -14,7 +14,7 @@ import httpx
 
 from trunkline.cli.errors import print_error
 from trunkline.cli.node_address import POLL_INTERVAL, START_TIMEOUT, NodeAddress
-from trunkline.client import Client, Json
+from trunkline.client import ONCE, Client, Json
 from trunkline.client.json_results import join
 from trunkline.errors import NotTrunkline, Problem, StoreUnreadable, Unreachable
 from trunkline.reasons.reason import Reason, reason_of
@@ -34,11 +34,16 @@ LONG_POLL_PATH = "/v1/changes"
 """This route responds only when something changes, so a slow response is normal."""
 
 
+class NodeTooSlow(Unreachable):
+    """The node accepted the connection but did not respond in time, so there is no reason to doubt the URL."""
+
+
 class NodeClient(Client):
     """A client for one command. With `keeps_json`, results can be printed as the node sent them."""
 
     def __init__(self, node: NodeAddress, token: str | None, *, timeout: float, keeps_json: bool = False) -> None:
         super().__init__(node.url, token, timeout=timeout, direct=node.is_from_folder, keeps_json=keeps_json)
+        self._timeout = timeout
         self._noticed = False
 
     def json_of(self, result: Any) -> Json:
@@ -82,6 +87,17 @@ class NodeClient(Client):
         finally:
             timer.cancel()
 
+    def _error_after(self, timeout: httpx.TimeoutException) -> Unreachable:
+        if isinstance(timeout, httpx.ConnectTimeout):
+            return super()._error_after(timeout)
+        cause = f"{self.url} accepted the connection, but did not respond within {self._timeout:g} s"
+        is_write = ONCE in timeout.request.headers
+        if is_write:
+            remedy = "The change may still be applied: see `trunkline history` before you repeat it"
+        else:
+            remedy = "Try again later, or see its log"
+        return NodeTooSlow(f"{cause}: the node is busy or hangs. {remedy}")
+
     def _notice(self) -> None:
         """Says what the command waits for. On a terminal, an empty line separates this from the output."""
         self._noticed = True
@@ -95,5 +111,7 @@ def with_origin(node: NodeAddress) -> Iterator[None]:
     """Adds to connection errors in this block where the URL comes from, and what to do."""
     try:
         yield
+    except NodeTooSlow:
+        raise
     except (Unreachable, NotTrunkline) as error:
         raise type(error)(f"{error}; {node.origin}") from None

@@ -157,14 +157,18 @@ class HttpConnection:
         """The response, if it is not an error. `options` are those of httpx."""
         try:
             response = self._request_with_retries(method, path, **options)
-        except httpx.TimeoutException:
-            raise Unreachable(Reason("node_silent", url=self.url)) from None
+        except httpx.TimeoutException as timeout:
+            raise self._error_after(timeout) from None
         except (httpx.RequestError, httpx.InvalidURL) as error:
             raise Unreachable(Reason("node_unreachable", url=self.url, error=str(error))) from None
         self._note_clock(response)
         if response.is_success or response.status_code == NOT_MODIFIED:
             return response
         raise error_of(response)
+
+    def _error_after(self, timeout: httpx.TimeoutException) -> Unreachable:
+        """The error for a request that took too long."""
+        return Unreachable(Reason("node_silent", url=self.url))
 
     def ask(self, method: str, path: str, **options: Any) -> httpx.Response:
         """An alias of `request`."""
