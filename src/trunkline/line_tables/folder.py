@@ -17,7 +17,8 @@ from pathlib import Path
 from pydantic import TypeAdapter
 
 from trunkline.errors import LineTableUnreadable
-from trunkline.line_tables.generation import read_info, read_json_file, sync_folder, write_file
+from trunkline.line_tables.generation import read_info, read_json_file, write_file
+from trunkline.runtime.disk import sync_folder
 
 EMBEDDED = 0
 """The number of the embedded table."""

@@ -26,6 +26,7 @@ from trunkline.lines.layer import Layer
 from trunkline.lines.table import LineTable, separate_private
 from trunkline.lines.table_file import layer_from_bytes, layer_to_bytes, table_from_bytes, table_to_bytes
 from trunkline.results.line_table import TableInfo
+from trunkline.runtime.disk import sync_folder
 
 Parsed = TypeVar("Parsed")
 
@@ -129,15 +130,6 @@ def without_layer(imported: Sequence[Layer], name: str) -> tuple[Layer, ...]:
 def version_of(layers: Sequence[Layer]) -> str:
     """The layers with a date, as text: "country 2026-06-17, asn 2026-11-01, cn 2026-11-20"."""
     return ", ".join(f"{layer.name} {layer.source.date}" for layer in layers if layer.source.date)
-
-
-def sync_folder(folder: Path) -> None:
-    """Makes new and renamed files in a folder survive a crash."""
-    descriptor = os.open(folder, os.O_RDONLY)
-    try:
-        os.fsync(descriptor)
-    finally:
-        os.close(descriptor)
 
 
 def _link_if_same(old: Path, new: Path, content: Iterable[bytes]) -> bool:

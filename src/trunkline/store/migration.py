@@ -15,7 +15,6 @@ The store is converted in one transaction, so a kill or a full disk leaves it in
 from __future__ import annotations
 
 import math
-import os
 import shutil
 import sqlite3
 import time
@@ -26,6 +25,7 @@ from typing import Any
 
 from trunkline.errors import StoreUnreadable
 from trunkline.reasons.reason import Reason, reason_of
+from trunkline.runtime.disk import sync_folder
 from trunkline.runtime.logs import log
 from trunkline.store.sqlite_backup import back_up, draft_of
 from trunkline.store.sqlite_errors import transaction, translate_errors
@@ -104,7 +104,7 @@ def _copy_and_convert(connection: sqlite3.Connection, path: Path, backup: Path) 
     _require_free_space(path)
     back_up(path, backup)
     try:
-        _sync_folder(path.parent)
+        sync_folder(path.parent)
         with transaction(connection):
             _convert(connection)
     except BaseException:
@@ -121,15 +121,6 @@ def _require_free_space(path: Path) -> None:
     needed = FREE_SPACE_FACTOR * path.stat().st_size
     if shutil.disk_usage(path.parent).free < needed:
         raise StoreUnreadable(Reason("store_needs_space", path=str(path), needed=math.ceil(needed / _MEGABYTE)))
-
-
-def _sync_folder(folder: Path) -> None:
-    """Makes the names of new files durable."""
-    descriptor = os.open(folder, os.O_RDONLY)
-    try:
-        os.fsync(descriptor)
-    finally:
-        os.close(descriptor)
 
 
 def _convert(connection: sqlite3.Connection) -> None:
