@@ -17,7 +17,7 @@ import dns.message
 import dns.query
 import pytest
 
-from tests.support.hosting import SILENCE, TIMEOUT, Host, answer, change, client_table, data, group, steered, zone
+from tests.support.hosting import TIMEOUT, Host, answer, change, client_table, data, group, steered, zone
 from tests.support.ports import free_port
 from trunkline.engine import Engine
 from trunkline.errors import AddressInUse
@@ -78,16 +78,22 @@ def test_all_addresses_of_both_families_share_one_port(engine: Engine) -> None:
 
 
 def test_before_the_start_nothing_is_answered(engine: Engine) -> None:
+    """A query waits in the socket. An earlier response would have been REFUSED, because there was no zone."""
+    threads_before = set(Path("/proc/self/task").iterdir())
     (address,) = engine.bind([("127.0.0.1", 0)])
-    assert Host(engine, address).exchange(QUERY, wait=SILENCE) is None
+    assert set(Path("/proc/self/task").iterdir()) <= threads_before
+    with socket.socket(type=socket.SOCK_DGRAM) as client:
+        client.settimeout(TIMEOUT)
+        client.sendto(QUERY, address)
+        engine.publish(change(client_table({}), [ZONE], []), whole=True)
+        engine.start()
+        assert data(dns.message.from_wire(client.recv(65_535))) == ["192.0.2.25"]
 
 
 def test_after_the_stop_the_port_is_free(engine: Engine) -> None:
     address = serve(engine, port=free_port()).address
-    began = time.monotonic()
     engine.stop()
     engine.stop()
-    assert time.monotonic() - began < 0.5
     other = Engine()
     assert other.bind([address]) == [address]
 

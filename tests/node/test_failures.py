@@ -4,6 +4,7 @@ import asyncio
 import errno
 import threading
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
@@ -20,6 +21,7 @@ from trunkline.node import store_session
 from trunkline.node.journal import Journal
 from trunkline.node.saved_state import SavedState
 from trunkline.node.state_file import SnapshotFile
+from trunkline.runtime import threads
 from trunkline.snapshot.compile import Compiler
 from trunkline.snapshot.format import encode, whole
 from trunkline.snapshot.snapshot import Change, Snapshot
@@ -198,19 +200,35 @@ async def test_unpublished_write_is_saved_at_shutdown(tmp_path: Path, monkeypatc
 async def test_save_in_progress_at_shutdown_does_not_mix_with_the_last_save(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    begun = threading.Event()
-    both = threading.Event()
-    saves = []
+    second_has_arrived = threading.Event()
+    saves: list[str] = []
 
-    def slowly(*_: object) -> None:
+    class WatchedLock:
+        """Reports that a second thread has to wait for it."""
+
+        def __init__(self) -> None:
+            self._lock = threading.Lock()
+
+        def __enter__(self) -> None:
+            if not self._lock.acquire(blocking=False):
+                second_has_arrived.set()
+                self._lock.acquire()
+
+        def __exit__(self, *error: object) -> None:
+            self._lock.release()
+
+    def save_until_the_second_arrives(*_: object) -> None:
         saves.append("begun")
-        (both if begun.is_set() else begun).set()
-        both.wait(0.2)
+        if len(saves) > 1:
+            second_has_arrived.set()
+        second_has_arrived.wait(TIMEOUT)
         saves.append("ended")
 
-    monkeypatch.setattr(saved, "save", slowly)
+    monkeypatch.setattr(threads, "MAX_WAIT_FOR_TURN", 0)  # other background work need not wait for the first save
+    monkeypatch.setattr(saved, "threading", SimpleNamespace(Lock=WatchedLock))
+    monkeypatch.setattr(saved, "save", save_until_the_second_arrives)
     async with healthy(NodeHarness(tmp_path)) as harness:
-        await wait_until(begun.is_set)
+        await wait_until(lambda: saves)
         await harness.put(given.domain("one.example.com", ["Right"], policy="sequence"))
     assert saves == ["begun", "ended"] * 2
 

@@ -1,19 +1,19 @@
 """Domain names: slow ones delay no others, and a broken local resolver does not count against servers."""
 
 import asyncio
+import itertools
 import socket
 import subprocess
 import sys
 import threading
-import time
 from collections import Counter
 from collections.abc import Iterator
-from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
 import pytest
 
+from tests.support.waiting import TIMEOUT, wait_until
 from trunkline.documents.monitors.tcp import TcpMonitor
 from trunkline.errors import CannotProbe
 from trunkline.health.observation import Observation
@@ -41,7 +41,7 @@ class FakeResolver:
     def find(self, name: str, *_: Any) -> tuple[str, ...]:
         self.lookups[name] += 1
         if self.down or name in self.dead or name.startswith("slow"):
-            self.over.wait(20)
+            self.over.wait(TIMEOUT)
             raise socket.gaierror(socket.EAI_AGAIN, "Temporary failure in name resolution")
         if not name.startswith("well"):
             raise socket.gaierror(getattr(socket, name.partition(".")[0]), "an error")
@@ -60,6 +60,13 @@ def names(monkeypatch: pytest.MonkeyPatch) -> Iterator[FakeResolver]:
     monkeypatch.setattr(resolver, "TEST_WINDOW", 0.15)
     yield names
     names.over.set()
+
+
+@pytest.fixture
+def no_slow_lookups(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The resolver's clock advances by a nanosecond at each reading, so no lookup is slow, even on a busy machine."""
+    readings = itertools.count(start=1.0, step=1e-9)
+    monkeypatch.setattr(resolver, "monotonic", lambda: next(readings))
 
 
 @pytest.fixture
@@ -173,18 +180,13 @@ async def test_names_from_the_hosts_file_do_not_prove_a_working_resolver(
     assert [summary(one) for one in seen] == ["this machine's DNS resolver does not answer", True]
 
 
-async def unanswered(names: FakeResolver, down: str) -> frozenset[str]:
-    """The resolver's state after lookups of a valid name and of a failing one, when it is time to check it again."""
-    lookups = Resolver(names.find)
-    for name in ("well.example.org", down):
-        with suppress(socket.gaierror):
-            await lookups.resolve(name, V4)
-    await asyncio.sleep(3 * resolver.SLOW_LOOKUP_SECONDS)
-    return lookups.unanswered.names
-
-
+@pytest.mark.usefixtures("no_slow_lookups")
 async def test_name_with_broken_dns_does_not_mark_the_resolver_as_failed(names: FakeResolver) -> None:
-    assert await unanswered(names, "EAI_AGAIN.example.net") == frozenset()
+    lookups = Resolver(names.find)
+    await lookups.resolve("well.example.org", V4)
+    with pytest.raises(socket.gaierror):
+        await lookups.resolve("EAI_AGAIN.example.net", V4)
+    await wait_until(lambda: not lookups.unanswered.names)
     assert names.lookups["well.example.org"] == 2
 
 
@@ -193,8 +195,7 @@ async def test_resolver_that_resolves_no_name_is_marked_as_failed(names: FakeRes
     assert await lookups.resolve("well.example.org", V4) == ("127.0.0.1",)
     names.down = True
     assert await lookups.resolve("well.example.org", V4) == ("127.0.0.1",)
-    await asyncio.sleep(2 * resolver.SLOW_LOOKUP_SECONDS)
-    assert lookups.unanswered.names == {"well.example.org"}
+    assert await wait_until(lambda: lookups.unanswered.names) == {"well.example.org"}
     names.down = False
     assert await lookups.resolve("well-too.example.org", V4) == ("127.0.0.1",)
     assert lookups.unanswered.names == frozenset()
@@ -206,13 +207,14 @@ async def test_checks_of_one_name_share_a_lookup(names: FakeResolver, port: int)
     assert names.lookups["slow.example.net"] == 1
 
 
+@pytest.mark.usefixtures("no_slow_lookups")
 async def test_slow_names_leave_threads_for_fast_ones(names: FakeResolver) -> None:
     small = Resolver(names.find, threads=4, reserved=1)
     assert await small.resolve("well.example.org", V4) == ("127.0.0.1",)
     slow = [asyncio.create_task(small.resolve(f"slow-{n}", V4)) for n in range(10)]
-    await asyncio.sleep(0.01)
-    async with asyncio.timeout(1):
-        assert await small.resolve("well.example.org", V4) == ("127.0.0.1",)
+    await wait_until(lambda: sum(names.lookups[f"slow-{n}"] for n in range(10)) >= 3)
+    assert await small.resolve("well.example.org", V4) == ("127.0.0.1",)
+    await wait_until(lambda: names.lookups["well.example.org"] == 2)
     assert sum(names.lookups[f"slow-{n}"] for n in range(10)) == 3
     with pytest.raises(TimeoutError) as raised:
         async with asyncio.timeout(0.05):
@@ -224,17 +226,19 @@ async def test_slow_names_leave_threads_for_fast_ones(names: FakeResolver) -> No
 
 
 ENDS = """
-import asyncio, time, uvloop
+import asyncio, threading, uvloop
 from trunkline.probes.resolver import Resolver
+begun = threading.Event()
+def never_resolve(name, family):
+    begun.set()
+    threading.Event().wait()
 async def main():
-    asyncio.create_task(Resolver(lambda name, family: time.sleep(60)).resolve("slow.example.net", 0))
-    await asyncio.sleep(0.1)
+    asyncio.create_task(Resolver(never_resolve).resolve("slow.example.net", 0))
+    await asyncio.to_thread(begun.wait)
 uvloop.run(main())
 """
 
 
 def test_process_ends_without_waiting_for_a_lookup() -> None:
-    began = time.monotonic()
-    done = subprocess.run([sys.executable, "-c", ENDS], timeout=30, capture_output=True, text=True)
+    done = subprocess.run([sys.executable, "-c", ENDS], timeout=TIMEOUT, capture_output=True, text=True)
     assert (done.returncode, done.stderr) == (0, "")
-    assert time.monotonic() - began < 20

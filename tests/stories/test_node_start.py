@@ -4,7 +4,9 @@ import re
 import signal
 import socket
 from pathlib import Path
+from select import select
 
+import dns.message
 import pytest
 
 from tests.support.ports import free_port
@@ -77,8 +79,13 @@ def test_no_answers_before_every_monitored_address_was_checked(tmp_path: Path) -
         try:
             waiting = "waiting for the first round of 1 health tasks, such as web on server-unicom"
             eventually(node.readiness, lambda readiness: readiness[0] == 503 and waiting in readiness[1])
-            assert node.is_silent()
-            holding.release()
+            with socket.socket(type=socket.SOCK_DGRAM) as client:
+                client.settimeout(TIMEOUT)
+                client.sendto(dns.message.make_query(GTM, "A").to_wire(), (node.host, node.dns))
+                assert not node.is_ready()  # the node has run since the query arrived
+                assert select([client], [], [], 0) == ([], [], [])
+                holding.release()
+                assert dns.message.from_wire(client.recv(65_535)).answer
             eventually(node.is_ready)
             assert node.answers() == OWN
         finally:

@@ -38,8 +38,6 @@ from trunkline.snapshot.snapshot import (
 
 TIMEOUT = 5.0
 """Seconds to wait for a response of the engine."""
-SILENCE = 0.2
-"""Seconds without a response that count as none; only a wrong response makes a test wait that long."""
 
 
 def wire(name: str) -> bytes:

@@ -97,14 +97,6 @@ class Node:
         """The answer for a client of each carrier."""
         return {line: self.ask(client) for line, client in CLIENTS.items()}
 
-    def is_silent(self) -> bool:
-        """Whether a query gets no response."""
-        try:
-            self.ask(CLIENTS["default"], within=0.3)
-        except dns.exception.Timeout:
-            return True
-        return False
-
     def client(self) -> Client:
         return Client(f"http://127.0.0.1:{self.http}", (self.state / "token").read_text().strip())
 
