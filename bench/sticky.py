@@ -25,7 +25,7 @@ from compare.instructions import CACHEGRIND, executed_instructions
 from compare.queries import LOCALHOST, free_port
 from shared_zones import CLIENT_CLASSES, zone_of
 
-from trunkline.snapshot.compile import answer_of
+from trunkline.snapshot.answers import answer_of
 from trunkline.snapshot.format import encode
 from trunkline.snapshot.snapshot import Change, Plan, Steered
 from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw

@@ -11,7 +11,7 @@ import pytest
 from tests.conformance.signing import Validator, make_key, signed
 from tests.support.hosting import Host, change, client_table, data, steered, zone
 from trunkline.engine import Engine
-from trunkline.snapshot.compile import answer_of
+from trunkline.snapshot.answers import answer_of
 from trunkline.snapshot.traffic import shares
 from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw
 

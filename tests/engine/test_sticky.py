@@ -20,7 +20,7 @@ from tests.support.hosting import Host, change, client_table, data, scope, steer
 from trunkline.control.diagnostics.sticky import for_network
 from trunkline.documents.document import Document
 from trunkline.engine import Engine
-from trunkline.snapshot.compile import answer_of
+from trunkline.snapshot.answers import answer_of
 from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw
 from trunkline.steering.sticky import client_network, winner
 

@@ -22,7 +22,7 @@ from tests.support.waiting import eventually
 from trunkline.engine import Engine, XdpDestination, XdpSockets
 from trunkline.serve.options import XdpMode
 from trunkline.serve.xdp import XdpInterfaces
-from trunkline.snapshot.compile import answer_of
+from trunkline.snapshot.answers import answer_of
 from trunkline.snapshot.snapshot import Change, Limits, RequestKinds, ServerOptions
 from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw
 from trunkline.steering.sticky import client_network, winner

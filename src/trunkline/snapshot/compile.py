@@ -7,10 +7,9 @@ of a class, reduced to the lines that an access domain uses. A plan has the answ
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cached_property, lru_cache, partial
-from ipaddress import IPv6Address
 from typing import NamedTuple
 
 import dns.rdatatype
@@ -19,7 +18,6 @@ from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain, Shared
 from trunkline.documents.config import Config, Key
 from trunkline.documents.copy_on_write import with_changes
 from trunkline.documents.dns_name import text_to_wire
-from trunkline.documents.endpoint import endpoint_type
 from trunkline.documents.field_problem import internal_error
 from trunkline.documents.large_sort import sorted_in_steps
 from trunkline.documents.node_documents import LineOrder
@@ -30,14 +28,15 @@ from trunkline.health.availability import Availability
 from trunkline.lines.coverage import Coverage, coverage
 from trunkline.lines.table import LineTable
 from trunkline.reasons.reason import Reason
+from trunkline.snapshot.answers import answer_of
 from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity, limits_of, request_kinds, server_options_of
-from trunkline.snapshot.snapshot import Answer, Group, Plan, Snapshot, Steered, SteeredKey, ZoneRecords
+from trunkline.snapshot.snapshot import Answer, Plan, Snapshot, Steered, SteeredKey, ZoneRecords
 from trunkline.snapshot.views import Grouping, View, Views
 from trunkline.snapshot.zone import compile_zone, with_serial
-from trunkline.steering.choice import WITHOUT_RECORDS, Choice, ChosenAddress, ChosenPool, Draw
+from trunkline.steering.choice import Choice, Draw
 from trunkline.steering.choose import active_member, choose_for_each, configured_lines, ranking_of, split_lines
 from trunkline.steering.client_groups import LineUse, LocationLines, depends_on_locations, location_lines
-from trunkline.steering.sticky import Kind, is_sticky, member_key
+from trunkline.steering.sticky import is_sticky
 
 MAX_TRANSIENT_VIEWS = 256
 
@@ -335,73 +334,3 @@ def _by_network(served: Served) -> Served:
     """The answers with scopes of one client network, even while a single member is left. Some resolvers refresh an
     answer by querying for its scope: after a wider one, they would keep one answer for many networks."""
     return served._replace(answers=tuple(answer._replace(by_network=True) for answer in served.answers))
-
-
-def answer_of(choice: Choice, *, names_apart: bool) -> Answer:
-    """The records of a choice. `names_apart`: the query asks for addresses, so domain names are returned as CNAME."""
-    if choice.draw in WITHOUT_RECORDS:
-        return Answer(choice.draw, (), (), choice.ttl)
-    groups = [_group(pool, names_apart) for pool in choice.pools]
-    if len(groups) > 1:
-        if choice.draw.is_weighted:
-            weights = tuple(pool.weight for pool in choice.pools)
-            return Answer(choice.draw, tuple(groups), weights, choice.ttl, _keys(choice.draw, "pool", choice.pools))
-        groups = _each_record_once(groups)
-    return Answer(choice.draw if len(groups) > 1 else Draw.ALL, tuple(groups), (), choice.ttl)
-
-
-def _group(pool: ChosenPool, names_apart: bool) -> Group:
-    """The records of a pool, whose members all have the same type. With a single address, the draw does not matter."""
-    addresses = pool.addresses
-    if any(address.records for address in addresses):
-        return _flattened_group(pool)
-    first_endpoint = addresses[0].endpoint
-    is_cname = names_apart and endpoint_type(first_endpoint) == "domain"
-    if len(addresses) == 1:
-        return Group(Draw.ALL, (endpoint_to_wire(first_endpoint),), (), is_cname)
-    rdatas = tuple([endpoint_to_wire(address.endpoint) for address in addresses])
-    weights = tuple([address.weight for address in addresses]) if pool.draw.is_weighted else ()
-    return Group(pool.draw, rdatas, weights, is_cname, (), _keys(pool.draw, "address", addresses))
-
-
-def _flattened_group(pool: ChosenPool) -> Group:
-    """The records of a pool with a flattened name, which is one member however many IP addresses it has."""
-    addresses = pool.addresses
-    rdatas = [endpoint_to_wire(endpoint) for address in addresses for endpoint in address.answered]
-    if pool.draw.is_weighted and len(addresses) > 1:
-        weights = tuple([address.weight for address in addresses])
-        sizes = tuple([len(address.answered) for address in addresses])
-        return Group(pool.draw, tuple(rdatas), weights, sizes=sizes, keys=_keys(pool.draw, "address", addresses))
-    distinct = tuple(dict.fromkeys(rdatas))
-    return Group(Draw.ROTATE if len(distinct) > 1 else Draw.ALL, distinct)
-
-
-def _keys(draw: Draw, kind: Kind, members: Iterable[ChosenPool | ChosenAddress]) -> tuple[int, ...]:
-    """The keys of the members of a sticky list; empty for other lists."""
-    return tuple(member_key(kind, member.name) for member in members) if draw is Draw.STICKY else ()
-
-
-def _each_record_once(groups: Iterable[Group]) -> list[Group]:
-    """Pools may share addresses, but a record set has each record once (RFC 2181 section 5). So a group loses the
-    records that earlier groups always return. Groups that select by weight keep all records: they may return others."""
-    seen: set[bytes] = set()
-    reduced = []
-    for group in groups:
-        rest = tuple(rdata for rdata in group.rdatas if rdata not in seen)
-        if group.draw.is_weighted:
-            reduced.append(group)
-        elif rest:
-            reduced.append(group._replace(draw=group.draw if len(rest) > 1 else Draw.ALL, rdatas=rest))
-            seen.update(rest)
-    return reduced
-
-
-@lru_cache(maxsize=4096)
-def endpoint_to_wire(endpoint: str) -> bytes:
-    """The rdata of a normalized endpoint."""
-    match endpoint_type(endpoint):
-        case "IPv4":
-            return bytes(map(int, endpoint.split(".")))
-        case "IPv6":
-            return IPv6Address(endpoint).packed
-    return text_to_wire(endpoint)

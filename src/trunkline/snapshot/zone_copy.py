@@ -23,7 +23,7 @@ from trunkline.documents.zones.zone import Zone
 from trunkline.health.address_status import address_status
 from trunkline.health.availability import Availability, pool_status
 from trunkline.lines.catalogue import DEFAULT
-from trunkline.snapshot.compile import endpoint_to_wire
+from trunkline.snapshot.answers import endpoint_to_wire
 from trunkline.snapshot.snapshot import RecordSet, ZoneRecords
 from trunkline.snapshot.zone import SERIAL
 from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw

@@ -1,0 +1,83 @@
+"""Converts a choice of pools and addresses into the records of an answer, as the engine needs them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from functools import lru_cache
+from ipaddress import IPv6Address
+
+from trunkline.documents.dns_name import text_to_wire
+from trunkline.documents.endpoint import endpoint_type
+from trunkline.snapshot.snapshot import Answer, Group
+from trunkline.steering.choice import WITHOUT_RECORDS, Choice, ChosenAddress, ChosenPool, Draw
+from trunkline.steering.sticky import Kind, member_key
+
+
+def answer_of(choice: Choice, *, names_apart: bool) -> Answer:
+    """The records of a choice. `names_apart`: the query asks for addresses, so domain names are returned as CNAME."""
+    if choice.draw in WITHOUT_RECORDS:
+        return Answer(choice.draw, (), (), choice.ttl)
+    groups = [_group(pool, names_apart) for pool in choice.pools]
+    if len(groups) > 1:
+        if choice.draw.is_weighted:
+            weights = tuple(pool.weight for pool in choice.pools)
+            return Answer(choice.draw, tuple(groups), weights, choice.ttl, _keys(choice.draw, "pool", choice.pools))
+        groups = _each_record_once(groups)
+    return Answer(choice.draw if len(groups) > 1 else Draw.ALL, tuple(groups), (), choice.ttl)
+
+
+def _group(pool: ChosenPool, names_apart: bool) -> Group:
+    """The records of a pool, whose members all have the same type. With a single address, the draw does not matter."""
+    addresses = pool.addresses
+    if any(address.records for address in addresses):
+        return _flattened_group(pool)
+    first_endpoint = addresses[0].endpoint
+    is_cname = names_apart and endpoint_type(first_endpoint) == "domain"
+    if len(addresses) == 1:
+        return Group(Draw.ALL, (endpoint_to_wire(first_endpoint),), (), is_cname)
+    rdatas = tuple([endpoint_to_wire(address.endpoint) for address in addresses])
+    weights = tuple([address.weight for address in addresses]) if pool.draw.is_weighted else ()
+    return Group(pool.draw, rdatas, weights, is_cname, (), _keys(pool.draw, "address", addresses))
+
+
+def _flattened_group(pool: ChosenPool) -> Group:
+    """The records of a pool with a flattened name, which is one member however many IP addresses it has."""
+    addresses = pool.addresses
+    rdatas = [endpoint_to_wire(endpoint) for address in addresses for endpoint in address.answered]
+    if pool.draw.is_weighted and len(addresses) > 1:
+        weights = tuple([address.weight for address in addresses])
+        sizes = tuple([len(address.answered) for address in addresses])
+        return Group(pool.draw, tuple(rdatas), weights, sizes=sizes, keys=_keys(pool.draw, "address", addresses))
+    distinct = tuple(dict.fromkeys(rdatas))
+    return Group(Draw.ROTATE if len(distinct) > 1 else Draw.ALL, distinct)
+
+
+def _keys(draw: Draw, kind: Kind, members: Iterable[ChosenPool | ChosenAddress]) -> tuple[int, ...]:
+    """The keys of the members of a sticky list; empty for other lists."""
+    return tuple(member_key(kind, member.name) for member in members) if draw is Draw.STICKY else ()
+
+
+def _each_record_once(groups: Iterable[Group]) -> list[Group]:
+    """Pools may share addresses, but a record set has each record once (RFC 2181 section 5). So a group loses the
+    records that earlier groups always return. Groups that select by weight keep all records: they may return others."""
+    seen: set[bytes] = set()
+    reduced = []
+    for group in groups:
+        rest = tuple(rdata for rdata in group.rdatas if rdata not in seen)
+        if group.draw.is_weighted:
+            reduced.append(group)
+        elif rest:
+            reduced.append(group._replace(draw=group.draw if len(rest) > 1 else Draw.ALL, rdatas=rest))
+            seen.update(rest)
+    return reduced
+
+
+@lru_cache(maxsize=4096)
+def endpoint_to_wire(endpoint: str) -> bytes:
+    """The rdata of a normalized endpoint."""
+    match endpoint_type(endpoint):
+        case "IPv4":
+            return bytes(map(int, endpoint.split(".")))
+        case "IPv6":
+            return IPv6Address(endpoint).packed
+    return text_to_wire(endpoint)
