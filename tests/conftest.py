@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gc
 import logging
+import os
 import sys
 import threading
 from collections.abc import Iterator
@@ -23,6 +24,7 @@ FIRST_FOLDERS = ("console", *SLOW_FOLDERS, "cli", "api", "replication", "line_ta
 """The folders with the longest files start first, so that no process is left alone with such a file at the end."""
 
 gc.disable()  # until the tests are collected: what their modules load stays in use
+os.environ["TRUNKLINE_RESOLVER"] = "127.0.0.1:9"  # no node or agent of a test asks the resolver of this machine
 keep_priority()
 fork_workers()
 settings.register_profile("trunkline", deadline=None, derandomize=True)  # the same examples in every run

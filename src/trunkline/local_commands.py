@@ -25,12 +25,14 @@ from trunkline.serve.options import (
     InFormat,
     LogFormat,
     References,
+    Resolvers,
     TlsCertificate,
     TlsClientCa,
     TlsKey,
     read_destinations,
     read_listen,
     read_references,
+    read_resolvers,
     read_store,
     read_tls,
 )
@@ -87,6 +89,7 @@ def agent(
     ],
     checks_at_once: ChecksAtOnce = 512,
     reference: References = None,
+    resolver: Resolvers = None,
     deny_destination: Denied = None,
     allow_destination: Allowed = None,
     log_format: InFormat = LogFormat.TEXT,
@@ -110,6 +113,7 @@ def agent(
     For example: trunkline agent --place beijing-telecom --url https://gtm.example.com
     """
     prober_options = read_references(reference), read_destinations(allow_destination, deny_destination)
+    resolvers = read_resolvers(resolver)
     token = given_token(context, token, token_file)
     other_urls = read_other_nodes(other_node or [], token)
     from trunkline.agents.agent import run_agent  # slow to import
@@ -118,7 +122,14 @@ def agent(
         node, secret = wait_for_node(context, url, token, state, lambda text: _log(log_format).warning(text))
         urls = (node.url, *other_urls)
         run_agent(
-            location, urls, secret, prober_options, checks_at_once, log_format=log_format.value, insecure=insecure
+            location,
+            urls,
+            secret,
+            prober_options,
+            checks_at_once,
+            resolvers=resolvers,
+            log_format=log_format.value,
+            insecure=insecure,
         )
 
 

@@ -48,7 +48,7 @@ class SimulatedNode:
             raise found
         return found
 
-    def report(self, location: str, reports: list[Any]) -> Any:
+    def report(self, location: str, reports: list[Any], lookups: list[Any]) -> Any:
         if self.error:
             raise self.error
         self._loop.call_soon_threadsafe(self.reports.put_nowait, reports)
@@ -66,7 +66,7 @@ class RecordingProber:
     def __init__(self) -> None:
         self.checked: asyncio.Queue[str] = asyncio.Queue()
 
-    async def check(self, monitor: Monitor, endpoint: str, port: int | None) -> Observation:
+    async def check(self, monitor: Monitor, endpoint: str, port: int | None, ip: str = "") -> Observation:
         self.checked.put_nowait(endpoint)
         return Observation(True, text("connected"))
 

@@ -31,7 +31,7 @@ SECRET = "known to the tests alone"
 class ContentProber:
     """Finds everything well without looking."""
 
-    async def check(self, monitor: Monitor, endpoint: str, port: int | None) -> Observation:
+    async def check(self, monitor: Monitor, endpoint: str, port: int | None, ip: str = "") -> Observation:
         return Observation(True, text("supposed to be well"))
 
 

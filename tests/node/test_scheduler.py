@@ -200,7 +200,7 @@ async def test_checks_due_together_start_a_few_at_a_time_without_delaying_each_o
     most = 0
 
     class Busy:
-        async def check(self, monitor: Monitor, endpoint: str, port: int | None) -> Observation:
+        async def check(self, monitor: Monitor, endpoint: str, port: int | None, ip: str = "") -> Observation:
             nonlocal under_way, most, now
             under_way += 1
             most = max(most, under_way)

@@ -65,7 +65,7 @@ async def test_simultaneous_checks_stay_within_the_limit() -> None:
     reported: asyncio.Queue[Report] = asyncio.Queue()
 
     class Counting:
-        async def check(self, monitor: Monitor, endpoint: str, port: int | None) -> Observation:
+        async def check(self, monitor: Monitor, endpoint: str, port: int | None, ip: str = "") -> Observation:
             nonlocal under_way, most
             under_way += 1
             most = max(most, under_way)
@@ -86,7 +86,7 @@ async def test_each_report_says_how_late_its_check_started() -> None:
     lags: asyncio.Queue[float] = asyncio.Queue()
 
     class Quick:
-        async def check(self, monitor: Monitor, endpoint: str, port: int | None) -> Observation:
+        async def check(self, monitor: Monitor, endpoint: str, port: int | None, ip: str = "") -> Observation:
             return UP
 
     rounds = CheckScheduler(Quick(), "here", ignore, chance=lambda: 0.0, late=lambda task, late: lags.put_nowait(late))
@@ -103,7 +103,7 @@ async def test_server_recovers_however_rarely_a_busy_node_checks_it(monkeypatch:
     reported: asyncio.Queue[Report] = asyncio.Queue()
 
     class Slow:
-        async def check(self, monitor: Monitor, endpoint: str, port: int | None) -> Observation:
+        async def check(self, monitor: Monitor, endpoint: str, port: int | None, ip: str = "") -> Observation:
             await asyncio.sleep(0.02)
             return UP
 
@@ -126,7 +126,7 @@ async def test_checks_that_cannot_run_change_no_count() -> None:
     results = iter([UP, DOWN, CannotProbe("no port"), CannotProbe("no port"), DOWN, CannotProbe("no port"), UP])
 
     class Scripted:
-        async def check(self, monitor: Monitor, endpoint: str, port: int | None) -> Observation:
+        async def check(self, monitor: Monitor, endpoint: str, port: int | None, ip: str = "") -> Observation:
             if isinstance(result := next(results, UP), CannotProbe):
                 raise result
             return result
@@ -149,7 +149,7 @@ async def test_busy_node_confirms_a_failure_before_it_checks_other_servers_again
     reported: asyncio.Queue[Report] = asyncio.Queue()
 
     class Slow:
-        async def check(self, monitor: Monitor, endpoint: str, port: int | None) -> Observation:
+        async def check(self, monitor: Monitor, endpoint: str, port: int | None, ip: str = "") -> Observation:
             begun.append(endpoint)
             await asyncio.sleep(0.01)
             return DOWN if endpoint == "127.0.0.5" and begun.count(endpoint) > 1 else UP

@@ -10,6 +10,7 @@ import pytest
 from pydantic import Field
 
 from tests.replication.in_process_cluster import Cluster
+from tests.support import given
 from tests.support.in_process_node import NodeHarness
 from tests.support.waiting import wait_until
 from trunkline.control.roles import Principal
@@ -190,6 +191,18 @@ async def test_downgraded_node_counts_as_old_after_a_restart_of_this_node(
         restarted = Members(harness.node)
         assert bool(restarted.schemas.unreadable_by_others([STALE])) == is_withdrawn
         assert restarted.schemas.all_support(DIFFS) != is_withdrawn
+
+
+async def test_flattening_is_refused_while_an_older_node_would_answer_without_it(tmp_path: Path) -> None:
+    zone = given.zone("example.com", given.records("@", "ALIAS", "cdn.example.net."))
+    address = given.address("cdn", "cdn.example.net", flatten=True)
+    async with NodeHarness(tmp_path).running() as harness:
+        members = Members(harness.node)
+        await join(harness)
+        members.note(status("old", LAST_UNANNOUNCED_VERSION))
+        problems = members.schemas.unreadable_by_others([given.zone("example.org"), zone, address])
+    assert [problem.field for problem in problems] == ["records.1.type", "flatten"]
+    assert "ALIAS" in str(problems[0])
 
 
 async def test_field_that_is_stored_already_does_not_block_other_changes(tmp_path: Path) -> None:

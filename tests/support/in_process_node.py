@@ -23,6 +23,7 @@ from trunkline.errors import CannotProbe, StoreNotWritable, StoreUnreadable
 from trunkline.health.observation import Observation
 from trunkline.line_tables.tables import LineTables
 from trunkline.node.node import Node
+from trunkline.probes.host_query import HostResponse, LookupFailed, Question
 from trunkline.reasons.reason import text
 from trunkline.snapshot.snapshot import Change
 from trunkline.store.contract import Contents, Edit, Store, Write
@@ -52,13 +53,43 @@ class ScriptedProber:
         """The next checks hang."""
         self._known[endpoint].clear()
 
-    async def check(self, monitor: Monitor, endpoint: str, port: int | None) -> Observation:
+    async def check(self, monitor: Monitor, endpoint: str, port: int | None, ip: str = "") -> Observation:
+        endpoint = ip or endpoint
         self.checks.append((endpoint, monitor))
         await self._known[endpoint].wait()
         result = self._results[endpoint]
         if isinstance(result, CannotProbe):
             raise result
         return result
+
+
+class ScriptedResolver:
+    """Returns the response that a test set for a host and line, or else for the host; until one is set, it hangs."""
+
+    def __init__(self) -> None:
+        self.questions: list[Question] = []
+        self._responses: dict[tuple[str, str, str], HostResponse | LookupFailed] = {}
+
+    def set(self, name: str, *ips: str, type_: str = "A", line: str = "", **fields: Any) -> None:
+        self._responses[name, type_, line] = HostResponse(ips, **fields)
+
+    def fail(self, name: str) -> None:
+        """All lookups of the name fail."""
+        self._responses = {key: response for key, response in self._responses.items() if key[0] != name}
+        self._responses |= {(name, type_, ""): LookupFailed(text("SERVFAIL")) for type_ in ("A", "AAAA")}
+
+    async def resolve(self, question: Question) -> HostResponse:
+        self.questions.append(question)
+        own_key = (*question.host, "")
+        await wait_until(lambda: own_key in self._responses)
+        response = self._responses.get((*question.host, question.line))
+        if response is None:
+            response = self._responses[own_key]
+            if isinstance(response, HostResponse):
+                response = response._replace(ignores_subnet=True)
+        if isinstance(response, LookupFailed):
+            raise response
+        return response
 
 
 class SpiedEngine(Engine):
@@ -133,10 +164,18 @@ class NodeHarness:
         self.store = store or FragileStore()
         self.engine = SpiedEngine()
         self.prober = ScriptedProber()
+        self.resolver = ScriptedResolver()
         self.saved = folder / "snapshot.bin"
         self.line_tables = LineTables(folder / "lines", given.carriers)
         self.node = Node(
-            self.store.open, self.engine, self.line_tables, self.prober, self.saved, place, takes_over=takes_over
+            self.store.open,
+            self.engine,
+            self.line_tables,
+            self.prober,
+            self.saved,
+            place,
+            takes_over=takes_over,
+            resolve=self.resolver.resolve,
         )
 
     async def put(self, *documents: Document) -> None:

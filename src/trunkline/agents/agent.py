@@ -11,20 +11,31 @@ import asyncio
 import signal
 import time
 from collections import deque
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence, Set
 from contextlib import ExitStack, suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from itertools import islice
 from typing import Any
 
 import uvloop
 
 from trunkline.client import Client, Json, plain_http_warning
+from trunkline.documents.host import Host
 from trunkline.errors import NotFound, NotReady, StoreUnreadable, TrunklineError, Unreachable
+from trunkline.health.lookup import Lookup
 from trunkline.health.observation import Report, Task
-from trunkline.probes.agent_protocol import MAX_REPORTS, CheckReport, decode_assignments, previous_tallies
+from trunkline.probes.agent_protocol import (
+    MAX_REPORTS,
+    CheckReport,
+    LookupReport,
+    decode_assignments,
+    decode_hosts,
+    previous_tallies,
+)
 from trunkline.probes.assignment import Assignment
+from trunkline.probes.host_query import HostResolver, Question, ResolverAddress
 from trunkline.probes.local_cause import raise_descriptor_limit
+from trunkline.probes.lookup_scheduler import LookupScheduler, Resolve, resolve_nothing
 from trunkline.probes.prober import NetworkProber, Prober
 from trunkline.probes.scheduler import MAX_CONCURRENT_CHECKS, CheckScheduler
 from trunkline.results.checks import TaskState
@@ -41,6 +52,9 @@ REQUEST_TIMEOUT = 5.0
 REPORT_INTERVAL = 0.1
 """Seconds between two messages with reports. All reports that arise in between are sent together."""
 
+MIN_ASSIGNMENT_GAP = 0.5
+"""Seconds between two requests for assignments if these include hosts, whose IP addresses may change all the time."""
+
 RETRY_DELAY = 1.0
 """Seconds between attempts while the node cannot be reached."""
 
@@ -52,6 +66,7 @@ def run_agent(
     prober_options: tuple[Sequence[tuple[str, int | None]], Destinations],
     checks_at_once: int,
     *,
+    resolvers: Sequence[ResolverAddress],
     log_format: str,
     insecure: bool,
 ) -> None:
@@ -64,10 +79,13 @@ def run_agent(
     if token and not insecure and (warning := plain_http_warning(urls)):
         log.warning(warning)
     raise_descriptor_limit()
-    uvloop.run(_run(location, urls, token, NetworkProber(*prober_options), checks_at_once))
+    resolve = HostResolver(resolvers).resolve
+    uvloop.run(_run(location, urls, token, NetworkProber(*prober_options), checks_at_once, resolve))
 
 
-async def _run(location: str, urls: Sequence[str], token: str | None, prober: Prober, checks_at_once: int) -> None:
+async def _run(
+    location: str, urls: Sequence[str], token: str | None, prober: Prober, checks_at_once: int, resolve: Resolve
+) -> None:
     with ExitStack() as stack:
 
         def connect(url: str, timeout: float) -> Client:
@@ -78,7 +96,7 @@ async def _run(location: str, urls: Sequence[str], token: str | None, prober: Pr
             reading = connect(url, LONG_POLL_TIMEOUT + REQUEST_TIMEOUT)
             sending = connect(url, REQUEST_TIMEOUT)
             links.append(NodeLink(location, reading, sending))
-        running = asyncio.create_task(Agent(location, links, prober, checks_at_once).run())
+        running = asyncio.create_task(Agent(location, links, prober, checks_at_once, resolve).run())
         for number in (signal.SIGTERM, signal.SIGINT):
             asyncio.get_running_loop().add_signal_handler(number, running.cancel)
         with suppress(asyncio.CancelledError):
@@ -90,11 +108,17 @@ class Agent:
     """The loops of one location. One node assigns the checks; if it cannot be reached, the next node does."""
 
     def __init__(
-        self, location: str, nodes: Sequence[NodeLink], prober: Prober, checks_at_once: int = MAX_CONCURRENT_CHECKS
+        self,
+        location: str,
+        nodes: Sequence[NodeLink],
+        prober: Prober,
+        checks_at_once: int = MAX_CONCURRENT_CHECKS,
+        resolve: Resolve = resolve_nothing,
     ) -> None:
         self._location = location
         self._nodes = deque(nodes)
         self._scheduler = CheckScheduler(prober, location, self._put, at_once=checks_at_once)
+        self._lookups = LookupScheduler(resolve, location, self._put_lookup)
         self._etag = ""  # identifies the assignments in use
 
     async def run(self) -> None:
@@ -107,11 +131,16 @@ class Agent:
             self._adopt(response)
             for node in self._nodes:
                 group.create_task(node.send_reports())
+            group.create_task(self._lookups.run())
             group.create_task(self._follow_assignments())
 
     async def _put(self, report: Report) -> None:
         for node in self._nodes:
             node.outbox.put(report)
+
+    def _put_lookup(self, lookup: Lookup) -> None:
+        for node in self._nodes:
+            node.outbox.put_lookup(lookup)
 
     async def _first_assignments(self) -> tuple[Json, str]:
         while True:
@@ -144,6 +173,8 @@ class Agent:
                 node.note_reachable()
                 if response:
                     self._adopt(response)
+                if response and self._lookups.hosts:
+                    await asyncio.sleep(MIN_ASSIGNMENT_GAP)
 
     async def _try_next(self) -> None:
         self._nodes.rotate(-1)
@@ -157,24 +188,34 @@ class Agent:
         self._scheduler.load({**previous_tallies(body, time.time()), **self._scheduler.tallies})
         for warning in warnings:
             log.warning(warning)
-        self._assign(assignments)
-        log.info(f"checking from {self._location}: {len(assignments)} health checks")
+        hosts = decode_hosts(body)
+        has_only_other_ips = bool(hosts) and _without_ips(assignments) == _without_ips(self._scheduler.endpoints)
+        if not has_only_other_ips or hosts != self._lookups.hosts:
+            lookups = f", {len(hosts)} lookups of host names" if hosts else ""
+            log.info(f"checking from {self._location}: {len(assignments)} health checks{lookups}")
+        self._assign(assignments, hosts)
 
-    def _assign(self, assignments: Mapping[Task, Assignment]) -> None:
+    def _assign(self, assignments: Mapping[Task, Assignment], hosts: Set[Host]) -> None:
         for node in self._nodes:
-            node.outbox.keep(assignments)
+            node.outbox.keep(assignments, hosts)
         self._scheduler.assign(assignments)
+        for host in {*hosts, *self._lookups.hosts}:
+            self._lookups.assign(host, [Question(host)] if host in hosts else [])
 
     def _pause(self, error: NotFound) -> None:
         """Stops all checks, because the location was removed from the documents."""
         if self._etag:
             log.warning(f"{error}; nothing is checked until it is back")
         self._etag = ""
-        self._assign({})
+        self._assign({}, frozenset())
+
+
+def _without_ips(tasks: Iterable[Task]) -> set[Task]:
+    return {replace(task, ip="") for task in tasks}
 
 
 class Outbox:
-    """The latest report on each assigned task, for one node.
+    """The latest report on each assigned task, and the latest lookup of each assigned host, for one node.
 
     `due` is set while there are unsent reports. `with_reasons` says that the node accepts reasons in reports.
     """
@@ -185,9 +226,13 @@ class Outbox:
         self._assignments: Mapping[Task, Assignment] = {}
         self._latest: dict[Task, Report] = {}
         self._unsent: set[Task] = set()
+        self._lookups: dict[Host, Lookup] = {}
+        self._unsent_hosts: set[Host] = set()
 
-    def keep(self, assignments: Mapping[Task, Assignment]) -> None:
-        """Keeps only the reports on these assignments, and drops a report if its endpoint has changed."""
+    def keep(self, assignments: Mapping[Task, Assignment], hosts: Set[Host] = frozenset()) -> None:
+        """Keeps only the reports on these assignments and hosts, and drops a report if its endpoint has changed."""
+        self._lookups = {host: lookup for host, lookup in self._lookups.items() if host in hosts}
+        self._unsent_hosts &= hosts
         former = self._assignments
         self._assignments = assignments
         continued = former.keys() & assignments
@@ -206,11 +251,23 @@ class Outbox:
             self._unsent.add(report.task)
             self.due.set()
 
+    def put_lookup(self, lookup: Lookup) -> None:
+        """Replaces the previous lookup of the host."""
+        self._lookups[lookup.host] = lookup.after(self._lookups.get(lookup.host))
+        self._unsent_hosts.add(lookup.host)
+        self.due.set()
+
+    def take_lookups(self, now: float) -> tuple[list[Host], list[dict[str, Any]]]:
+        """Removes the unsent hosts for one message. Returns them, and their lookups."""
+        hosts = list(islice(self._unsent_hosts, MAX_REPORTS))
+        self._unsent_hosts.difference_update(hosts)
+        return hosts, [LookupReport.of(self._lookups[host], now).model_dump() for host in hosts]
+
     def take(self, now: float) -> tuple[list[Task], list[dict[str, Any]]]:
         """Removes the unsent tasks for one message. Returns them, and their reports that are still valid at `now`."""
         tasks = list(islice(self._unsent, MAX_REPORTS))
         self._unsent.difference_update(tasks)
-        if not self._unsent:
+        if not (self._unsent or self._unsent_hosts):
             self.due.clear()
         bodies = []
         for task in tasks:
@@ -220,15 +277,16 @@ class Outbox:
                 bodies.append(CheckReport.of(report, endpoint, now, with_reason=self.with_reasons).model_dump())
         return tasks, bodies
 
-    def put_back(self, tasks: Iterable[Task]) -> None:
-        """Marks these tasks as unsent again, because the node did not receive their reports."""
+    def put_back(self, tasks: Iterable[Task], hosts: Iterable[Host] = ()) -> None:
+        """Marks these tasks and hosts as unsent again, because the node did not receive their reports."""
         self._unsent.update(task for task in tasks if task in self._latest)
-        if self._unsent:
+        self._unsent_hosts.update(host for host in hosts if host in self._lookups)
+        if self._unsent or self._unsent_hosts:
             self.due.set()
 
     def put_all_back(self) -> None:
         """Marks all tasks as unsent, because a node that restarted may have lost their reports."""
-        self.put_back(list(self._latest))
+        self.put_back(list(self._latest), list(self._lookups))
 
 
 @dataclass(eq=False)
@@ -245,11 +303,12 @@ class NodeLink:
         """Sends the reports that are due, many in one message, until cancelled."""
         while True:
             await self.outbox.due.wait()
+            hosts, lookups = self.outbox.take_lookups(time.time())
             tasks, reports = self.outbox.take(time.time())
             try:
-                await in_daemon_thread(self.sending.report, self.location, reports)
+                await in_daemon_thread(self.sending.report, self.location, reports, lookups)
             except TrunklineError as error:
-                self.outbox.put_back(tasks)
+                self.outbox.put_back(tasks, hosts)
                 self.note_unreachable(error)
                 await asyncio.sleep(RETRY_DELAY)
             else:

@@ -14,7 +14,14 @@ from trunkline.api.bodies import UNCHANGED, encode, json_response, matches_etag,
 from trunkline.api.errors import client_address
 from trunkline.api.pagination import Page, list_of, page
 from trunkline.api.router import JSON, Schemas, V1Router
-from trunkline.control.agents import accept_reports, assignments_for, location_statuses, note_contact, with_reports
+from trunkline.control.agents import (
+    accept_reports,
+    assignments_for,
+    assignments_watch,
+    location_statuses,
+    note_contact,
+    with_reports,
+)
 from trunkline.control.roles import AGENTS, REPLICAS, VIEWERS, require_location
 from trunkline.documents.reading.read import read_document
 from trunkline.errors import DocumentError
@@ -30,7 +37,9 @@ MAX_REPORTED_PROBLEMS = 10
 def _body() -> Schemas:
     """The schema of the body for OpenAPI, without references: FastAPI defines only the schemas of responses."""
     schema = Reports.model_json_schema()
-    schema["properties"]["reports"]["items"] = schema.pop("$defs")["CheckReport"]
+    definitions = schema.pop("$defs")
+    schema["properties"]["reports"]["items"] = definitions["CheckReport"]
+    schema["properties"]["lookups"]["items"] = definitions["LookupReport"]
     return {JSON: schema}
 
 
@@ -49,13 +58,13 @@ async def read_assignments(
     deadline = clock() + wait
     while True:
         note_contact(node, place)
-        config = node.applied
+        has_changed = assignments_watch(node)
         assignments = assignments_for(node, place)
         etag = sha256(await _json(assignments)).hexdigest()[:32]
         if not matches_etag(request, etag):
             return json_response(await _json(with_reports(node, assignments)), etag)
         seconds_left = max(0.0, deadline - clock())
-        if not await until_shutdown(request, node.wait_for_documents(config, seconds_left)):
+        if not await until_shutdown(request, node.wait_until(has_changed, seconds_left)):
             return not_modified(etag)
 
 

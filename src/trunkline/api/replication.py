@@ -187,7 +187,7 @@ async def read_reports(
         members.requeue(name)
     if not queue.due.is_set():
         await until_shutdown(request, is_set_within(queue.due, wait))
-    return await asyncio.to_thread(respond, queue.take(node.applied), shape=tuple[Reports, ...])
+    return await asyncio.to_thread(respond, queue.take(node.applied, node.place), shape=tuple[Reports, ...])
 
 
 @router.add(

@@ -100,7 +100,8 @@ def _render_explanation(result: Explanation) -> Output:
     if result.scope is not None:
         clients = f"all of its /{result.scope}" if result.scope else "all clients"
         answer.append(f", the same for {clients}")
-    yield grid([("answer", answer)])
+    lookups = [("flattened", host.because) for host in result.hosts]
+    yield grid([*lookups, ("answer", answer)])
 
 
 def _steps(result: Explanation) -> Iterator[tuple[str, str | Text]]:

@@ -16,7 +16,7 @@ from trunkline.cli.nodes import show_nodes
 from trunkline.cli.output import MAX_ROWS, Output, grid, state_text
 from trunkline.cli.session import Session
 from trunkline.cli.status import document_counts, readiness
-from trunkline.cli.tables import TABLES, health_filter, results_by_location
+from trunkline.cli.tables import TABLES, health_filter, resolved_hosts, results_by_location
 from trunkline.cli.traffic import render_loads
 from trunkline.cli.watch import Watch, watch
 from trunkline.client import STATUS_TYPES, Client, Fetched, Json, StatusPage
@@ -38,6 +38,9 @@ Status = AddressStatus | PoolStatus | DomainStatus | ZoneStatus
 
 WITH_HEALTH = ("access_domain", "pool", "address")
 """The kinds that have health."""
+
+NOTABLE_LOOKUPS = frozenset({"host_same_for_lines", "host_never_resolved"})
+"""The codes of reasons that say more about a flattened host than its row in the table."""
 
 
 def show(
@@ -230,6 +233,10 @@ def _render_one(kind: str, fetched: Fetched[Json], status: Status | None, failov
     elif status:
         yield ""
         yield TABLES[kind]([status])
+    if isinstance(status, AddressStatus) and status.hosts:
+        yield ""
+        yield resolved_hosts(status)
+        yield from (Text(host.because, "dim") for host in status.hosts if host.reason.codes & NOTABLE_LOOKUPS)
     if isinstance(status, AddressStatus) and status.tasks:
         yield ""
         yield results_by_location(status)

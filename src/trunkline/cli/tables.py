@@ -101,6 +101,20 @@ def _location_state(location: LocationStatus) -> str:
     return "reporting" if location.tasks else "idle"
 
 
+def resolved_hosts(address: AddressStatus) -> RenderableType:
+    """The IP addresses of a flattened address for each type and line."""
+    result = output.table("type", "line", "addresses", "ttl", "resolved at", "time")
+    for host in address.hosts:
+        ips = [f"{ip} (down)" if ip in host.left_out else ip for ip in host.ips]
+        location = f"{host.location}, by client subnet" if host.by_subnet else host.location
+        time = output.format_time(host.resolved) if host.resolved else ""
+        ttl = output.format_seconds(host.ttl)
+        result.add_row(
+            host.type, host.line, ", ".join(ips) or "none", ttl, location, f"{time} (stale)" if host.stale else time
+        )
+    return result
+
+
 def results_by_location(address: AddressStatus) -> RenderableType:
     """The last result of each check of an address at each location."""
     result = output.table("monitor", "port", "location", "state", "since", "result")

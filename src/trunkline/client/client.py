@@ -357,9 +357,13 @@ class Client(DocumentClient):
         return body_of(response), response.headers.get("etag", "")
 
     @also_named(place="location")
-    def report(self, location: str, reports: Sequence[Json]) -> AcceptedReports:
-        """Sends check results of a location; returns how many were accepted and how many ignored."""
-        return self.read(AcceptedReports, "POST", "/v1/reports", json={"place": location, "reports": [*reports]})
+    def report(self, location: str, reports: Sequence[Json], lookups: Sequence[Json] = ()) -> AcceptedReports:
+        """Sends check results of a location, and its lookups of flattened hosts. Returns how many of the results were
+        accepted and how many ignored."""
+        body = {"place": location, "reports": [*reports]}
+        if lookups:  # a node that assigns no hosts may not know this field
+            body["lookups"] = [*lookups]
+        return self.read(AcceptedReports, "POST", "/v1/reports", json=body)
 
 
 def _status_type(kind: type[Any] | str) -> type[Any]:

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import time
 from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from trunkline.documents.failover_time import lasts
 from trunkline.documents.monitors.monitor import Location
 from trunkline.errors import DocumentError, NotFound, Problem
 from trunkline.health.address_status import tasks_of
 from trunkline.health.by_line import lines_of_location
+from trunkline.health.lookup import HostNews, SerialOffset
 from trunkline.health.observation import Report
 from trunkline.node.node import Node
 from trunkline.probes.agent_protocol import Assignments, CheckReport, Reports, encode_assignments
@@ -22,7 +23,22 @@ from trunkline.results.checks import AcceptedReports, CheckedTask, LocationStatu
 def assignments_for(node: Node, location: str) -> Assignments:
     """The checks for the agent at that location. Raises NotFound, or DocumentError for the node's own location."""
     _require_agent(node, location)
-    return encode_assignments(location, assignments_of(node.applied, location))
+    assignments = assignments_of(node.applied, location, resolutions=node.hosts.resolutions)
+    return encode_assignments(location, assignments, node.hosts.usage)
+
+
+def assignments_watch(node: Node) -> Callable[[], bool]:
+    """A function that returns whether the assignments may have changed since this call."""
+    config = node.applied
+    hosts = node.hosts.usage.keys()
+    resolutions = node.hosts.resolutions
+    has_checked_ips = any(address.monitors for address in config.flattened.values())
+
+    def has_changed() -> bool:
+        has_other_ips = has_checked_ips and node.hosts.resolutions is not resolutions
+        return node.applied is not config or has_other_ips or node.hosts.usage.keys() != hosts
+
+    return has_changed
 
 
 def with_reports(node: Node, assignments: Assignments) -> Assignments:
@@ -44,6 +60,7 @@ def accept_reports(node: Node, sent: Reports, *, pass_on: bool = True) -> Accept
     _require_agent(node, sent.place)
     reports = list(_reports(node, sent, time.time()))
     node.take_reports(reports, pass_on=pass_on)
+    node.hosts.take(_host_news(node, sent, time.time()), pass_on=pass_on)
     if pass_on:  # otherwise another node has relayed the reports, and may have had them for a long time
         note_contact(node, sent.place)
     return AcceptedReports(len(reports), len(sent.reports) - len(reports))
@@ -101,7 +118,17 @@ def _reports(node: Node, sent: Reports, now: float) -> Iterable[Report]:
             yield report.report(sent.place, now, lasts(assigned.monitor))
 
 
+def _host_news(node: Node, sent: Reports, now: float) -> Iterator[HostNews]:
+    """The lookups in a message. Only nodes ask with client subnets and change serials, so agents cannot send that."""
+    is_node = sent.place in node.config.nodes
+    for report in sent.lookups:
+        if is_node or not report.line:
+            yield report.lookup(sent.place, now)
+    if is_node:
+        yield from (SerialOffset(zone, offset) for zone, offset in sent.serial_offsets.items())
+
+
 def _results(node: Node, name: str, last: int) -> Iterator[CheckedTask]:
-    for task in tasks_of(node.config.addresses[name], node.config):
+    for task in tasks_of(node.config.addresses[name], node.config, node.hosts.resolutions):
         for location, results in node.health.recent.of(task, last).items():
-            yield CheckedTask(name, task.monitor, task.port, location, results)
+            yield CheckedTask(name, task.monitor, task.port, location, results, task.ip or None)

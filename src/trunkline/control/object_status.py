@@ -10,12 +10,13 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Set
 from dataclasses import replace
 
+from trunkline.control.resolved_hosts import hosts_of_address
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
 from trunkline.documents.failover_time import domain_failover
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address, Pool
-from trunkline.health.address_status import tasks_of
+from trunkline.health.address_status import checked_endpoints, tasks_of
 from trunkline.health.observation import Task
 from trunkline.health.status import Health, Status
 from trunkline.health.tally import CANNOT_CHECK, UNKNOWN
@@ -71,8 +72,8 @@ def address(node: Node, name: str) -> AddressStatus:
     document = config.addresses[name]
     held_reason = _held_reason(node, name)
     reason = several([status.reason, held_reason]) if held_reason else status.reason
-    references = zip(tasks_of(document, config), document.monitors, strict=True)
-    tasks = tuple(_task(node, task, ref.endpoint) for task, ref in references)
+    endpoints = checked_endpoints(document, config, published.availability.resolutions)
+    tasks = tuple(_task(node, task, _other_endpoint(task, endpoint, document)) for task, endpoint in endpoints.items())
     return AddressStatus(
         name=name,
         endpoint=document.endpoint,
@@ -87,7 +88,15 @@ def address(node: Node, name: str) -> AddressStatus:
         referrers=direct_referrers(config, "address", name),
         lines=_lines(status),
         unchecked=any(task.stale or task.reason.code in CANNOT_CHECK for task in tasks),
+        hosts=tuple(hosts_of_address(node, document)),
     )
+
+
+def _other_endpoint(task: Task, endpoint: str, address: Address) -> str | None:
+    """What a task connects to, if that is not the endpoint of its address."""
+    if task.ip:
+        return task.ip
+    return None if endpoint == address.endpoint else endpoint
 
 
 def pool(node: Node, name: str) -> PoolStatus:
@@ -262,12 +271,12 @@ def _task(node: Node, task: Task, endpoint: str | None) -> TaskStatus:
 def _count_states(node: Node, config: Config, monitor_name: str) -> Counter[TaskState]:
     """How many checks of a monitor are in each state."""
     verdicts = node.health.verdicts
-    document = config.monitors[monitor_name]
+    resolutions = node.published.availability.resolutions
     return Counter(
-        verdicts.get(Task(address, monitor_name, document.port_for(ref.port)), UNKNOWN).state
-        for address in config.addresses_of_monitor.get(monitor_name, ())
-        for ref in config.addresses[address].monitors
-        if ref.monitor == monitor_name
+        verdicts.get(task, UNKNOWN).state
+        for name in config.addresses_of_monitor.get(monitor_name, ())
+        for task in tasks_of(config.addresses[name], config, resolutions)
+        if task.monitor == monitor_name
     )
 
 

@@ -94,7 +94,9 @@ def summary(node: Node) -> Summary:
         name: len([location for location in locations if runs_at(monitor, location)])
         for name, monitor in config.monitors.items()
     }
-    tasks = [task for address in config.addresses.values() for task in tasks_of(address, config)]
+    tasks = [
+        task for address in config.addresses.values() for task in tasks_of(address, config, node.hosts.resolutions)
+    ]
     probe_tasks = sum(location_counts[task.monitor] for task in tasks)
     return Summary(config.revision, _count_objects(node), len(tasks), probe_tasks, status_counts(node))
 
@@ -225,5 +227,6 @@ def _since(node: Node, incident: Incident) -> float | None:
     if incident.state == "forced_down":
         return None
     now = time.time()
-    reports = (report for task in tasks_of(address, config) for report, _ in node.health.reports_on(task, now))
+    tasks = tasks_of(address, config, node.hosts.resolutions)
+    reports = (report for task in tasks for report, _ in node.health.reports_on(task, now))
     return max((report.since for report in reports if report.state is TaskState.ALERT), default=None)

@@ -31,7 +31,7 @@ from trunkline.documents.monitors.monitor import Location, Monitor
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.reference import MonitorReference, Share
 from trunkline.documents.settings import Settings
-from trunkline.documents.zones.rules import CnameCycles, check_zone_rules, cname_cycles, cname_targets
+from trunkline.documents.zones.rules import CnameCycles, alias_loops, check_zone_rules, cname_cycles, cname_targets
 from trunkline.documents.zones.secondary_zone import zone_problems
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Problem
@@ -124,7 +124,7 @@ def _problems_of(
             steering_problems = once_per_settings(_steering_problems, document, config, known_lines)
             return chain(steering_problems, check_zone_rules(document, config, targets, cycles))
         case Zone():
-            return zone_problems(document)
+            return chain(zone_problems(document), alias_loops(document, cycles))
         case Monitor():
             return _monitor_problems(document, config)
         case Location():
@@ -201,12 +201,8 @@ def _pool_problems(pool: Pool, config: Config, known_lines: Container[str]) -> F
         if address is None:
             yield missing(field, "address", ref.address, config.addresses)
             continue
-        if address.type != pool.type:
-            default = pool.type if pool.type == Pool.model_fields["type"].default else None
-            reason = Reason(
-                "address_of_other_type", name=ref.address, type=address.type, wanted=pool.type, default=default
-            )
-            yield FieldProblem(field, reason)
+        if mismatch := _type_mismatch(address, pool):
+            yield FieldProblem(field, mismatch)
         first = endpoints.setdefault(address.endpoint, ref.address)
         if first != ref.address:
             reason = Reason("same_endpoint", name=ref.address, endpoint=address.endpoint, other=first)
@@ -215,6 +211,18 @@ def _pool_problems(pool: Pool, config: Config, known_lines: Container[str]) -> F
     referrers = config.domains_of_pool.get(pool.name, ())
     yield from _above_limit("", len(referrers), "references_per_pool", config)
     yield from _line_problems("addresses", pool.addresses, config, known_lines)
+
+
+def _type_mismatch(address: Address, pool: Pool) -> Reason | None:
+    """Why an address cannot be in a pool of this type; None if it can."""
+    if address.flatten:
+        return Reason("flattened_in_domain_pool", name=address.name) if pool.type == "domain" else None
+    if address.type == pool.type:
+        return None
+    if address.type == "domain":
+        return Reason("name_in_ip_pool", name=address.name, wanted=pool.type)
+    default = pool.type if pool.type == Pool.model_fields["type"].default else None
+    return Reason("address_of_other_type", name=address.name, type=address.type, wanted=pool.type, default=default)
 
 
 def _steering_problems(domain: SteeringSettings, config: Config, known_lines: Container[str]) -> FieldProblems:

@@ -20,6 +20,7 @@ from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.copy_on_write import with_changes
 from trunkline.documents.dns_name import with_parents
 from trunkline.documents.document import Document
+from trunkline.documents.host import TYPE_OF_POOL, Alias, Host
 from trunkline.documents.index import REFERRER, Index, Names, Referrers, names_by_kind
 from trunkline.documents.index import Key as Key
 from trunkline.documents.line import CustomLine
@@ -108,6 +109,8 @@ class Config:
         after.__dict__["_index"] = self._index.changed(put_by_key, deleted)
         after.__dict__["_steps"] = (*self._steps, step)[-MAX_STEPS:]
         after.__dict__["_sorted"] = _sorted_after(self, chain(put_by_key, deleted), after)
+        if "aliases" in self.__dict__ and after.zones is self.zones:
+            after.__dict__["aliases"] = self.aliases
         return after
 
     def is_after(self, before: Config, keys: Collection[Key]) -> bool:
@@ -207,6 +210,37 @@ class Config:
     """Location name → names of the monitors that refer to it."""
     addresses_of_monitor = _referrers_to(Monitor)
     """Monitor name → names of the addresses that it checks."""
+
+    @property
+    def flattened(self) -> Mapping[str, Address]:
+        """The addresses with `flatten`, by name."""
+        return self._index.flattened
+
+    def hosts_of(self, address: Address) -> tuple[Host, ...]:
+        """What to resolve for a flattened address: the record types of its pools, or A while it is in no pool."""
+        hosts = {self.host_in(pool, address) for pool in self.pools_of_address.get(address.name, ())}
+        return tuple(sorted(hosts)) or (Host(address.endpoint, "A"),)
+
+    def addresses_with(self, hosts: Collection[Host]) -> list[str]:
+        """The names of the flattened addresses that have the name of one of these hosts."""
+        names = {host.name for host in hosts}
+        return [name for name, address in self.flattened.items() if address.endpoint in names] if names else []
+
+    def host_in(self, pool: str, address: Address) -> Host:
+        """What a flattened address stands for in the pool of that name."""
+        return Host(address.endpoint, TYPE_OF_POOL.get(self.pools[pool].type, "A"))
+
+    @cached_property
+    def aliases(self) -> Mapping[str, Alias]:
+        """The ALIAS records of all zones, by keys like those of access domains: example.com/A and example.com/AAAA.
+        A record is left out if its name belongs to another hosted zone, below its own."""
+        aliases = {}
+        for zone in self.zones.values():
+            for key, alias in zone.aliases.items():
+                name, _, _ = key.rpartition("/")
+                if self.zone_of(name) is zone:
+                    aliases[key] = alias
+        return aliases
 
     @cached_property
     def answered_names(self) -> Mapping[str, str]:
@@ -354,10 +388,18 @@ def _touched(before: Config, after: Config) -> Sequence[Collection[Key]]:
     return before.documents, after.documents
 
 
+def with_other_hosts(before: Config, after: Config) -> list[str]:
+    """The flattened addresses that are resolved for other record types, because their pools have changed."""
+    if before.pools is after.pools:
+        return []
+    return [name for name, address in after.flattened.items() if before.hosts_of(address) != after.hosts_of(address)]
+
+
 def affected_names(before: Config, after: Config) -> dict[str, Names]:
     """By kind, the keys of the documents that differ, and of all that refer to them in either config, directly or
     indirectly."""
-    changed = differences(before, after)
+    changed = [*differences(before, after)]
+    changed += [(Address.kind, name) for name in with_other_hosts(before, after)]
     names = after.dependent_names(changed)
     existed = [key for key in changed if key in before.documents]
     for kind, former_names in before.dependent_names(existed).items():

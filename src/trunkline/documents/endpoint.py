@@ -40,6 +40,14 @@ def normalize_endpoint(text: str) -> str:
     return str(parsed)
 
 
+def is_one_host(ip: str) -> bool:
+    """Whether a server can have this IP address. Resolvers that block a name often answer 0.0.0.0 or ::."""
+    try:
+        return normalize_endpoint(ip) == ip
+    except ValueError:
+        return False
+
+
 def endpoint_type(endpoint: str) -> EndpointType:
     """The type of a normalized endpoint. The last label of a domain name is never all digits."""
     if ":" in endpoint:

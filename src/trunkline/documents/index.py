@@ -55,17 +55,19 @@ def in_order(keys: Iterable[Key]) -> list[Key]:
 @dataclass(frozen=True, slots=True)
 class Index:
     """`kinds` has the documents by kind and key, `referrers` the references by the kind that they point to.
+    `flattened` has the addresses with `flatten`, by name.
 
     Mappings in it are never modified. The next index shares those that did not change.
     """
 
     kinds: Mapping[str, Mapping[str, Document]]
     referrers: Mapping[str, Referrers]
+    flattened: Mapping[str, Address]
 
     @classmethod
     def of(cls, documents: Mapping[Key, Document]) -> Index:
         """The index of these documents."""
-        return cls({}, {target: {} for target, _ in _TARGETS.values()}).changed(documents, ())
+        return cls({}, {target: {} for target, _ in _TARGETS.values()}, {}).changed(documents, ())
 
     def changed(self, put: Mapping[Key, Document], removed: Iterable[Key]) -> Index:
         """The index with some documents written and others removed; the removed ones must exist."""
@@ -83,7 +85,13 @@ class Index:
             if kind in _TARGETS:
                 target_kind, targets_of = _TARGETS[kind]
                 referrers[target_kind] = _update_referrers(referrers[target_kind], targets_of, before, changes)
-        return Index(kinds, referrers)
+        return Index(kinds, referrers, self._flattened_after(by_kind.get(Address.kind, {})))
+
+    def _flattened_after(self, changes: Mapping[str, Document | None]) -> Mapping[str, Address]:
+        """The flattened addresses after some addresses were written, or removed (None)."""
+        put = {name: address for name, address in changes.items() if isinstance(address, Address) and address.flatten}
+        removed = [name for name in changes if name in self.flattened and name not in put]
+        return with_changes(self.flattened, put, removed) if put or removed else self.flattened
 
 
 def _update_referrers(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Annotated, ClassVar, Literal, Self
 
-from pydantic import Field, StringConstraints, model_validator
+from pydantic import Field, StringConstraints, ValidationInfo, field_validator, model_validator
 
 from trunkline.documents.document import Document
 from trunkline.documents.endpoint import Endpoint, EndpointType, endpoint_type
@@ -30,7 +30,12 @@ class Address(Document):
     kind: ClassVar[str] = "address"
 
     endpoint: Endpoint = Field(
-        description="an IPv4 or IPv6 address, or a domain name, which is answered as a CNAME record"
+        description="an IPv4 or IPv6 address, or a domain name, which is answered as a CNAME record unless flattened"
+    )
+    flatten: bool = Field(
+        False,
+        description="true: the domain name is resolved for each line, and answered with its IP addresses. The address "
+        "then belongs in IPv4 and IPv6 pools, and can be used at the apex",
     )
     enabled: bool = Field(True, description="false: never used in answers, whatever its health")
     mode: Literal["auto", "manual"] = Field(
@@ -51,6 +56,14 @@ class Address(Document):
     def type(self) -> EndpointType:
         """IPv4, IPv6 or domain."""
         return endpoint_type(self.endpoint)
+
+    @field_validator("flatten")
+    @classmethod
+    def _needs_name(cls, flatten: bool, info: ValidationInfo) -> bool:
+        endpoint = info.data.get("endpoint")
+        if flatten and endpoint and endpoint_type(endpoint) != "domain":
+            raise ValueError(Reason("flatten_needs_name", endpoint=endpoint))
+        return flatten
 
 
 class Pool(Document):

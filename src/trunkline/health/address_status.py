@@ -6,8 +6,12 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from trunkline.documents.config import Config
+from trunkline.documents.host import TYPE_OF_POOL
 from trunkline.documents.pool import Address, Override
+from trunkline.documents.reference import MonitorReference
+from trunkline.health.host_status import flattened_health
 from trunkline.health.observation import Task
+from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
 from trunkline.health.status import DISABLED, Health, Status, split_status
 from trunkline.health.tally import CANNOT_CHECK, UNKNOWN, Verdict
 from trunkline.reasons.reason import Reason, several
@@ -20,30 +24,87 @@ NOT_MONITORED = Reason("not_monitored")
 UNMONITORED_ADDRESS = Status(Health.OK_NO_MONITOR, True, NOT_MONITORED)
 """The status of most addresses without monitors. It is a single object, because there may be very many."""
 
+_NOT_CHECKED = Status(Health.OK, True, UNKNOWN.reason)
 
-def tasks_of(address: Address, config: Config) -> tuple[Task, ...]:
-    """The health tasks of an address: one for each of its monitors and ports."""
+
+def tasks_of(address: Address, config: Config, resolutions: Resolutions = NOTHING_RESOLVED) -> tuple[Task, ...]:
+    """The health tasks of an address: one for each of its monitors and ports, and for each IP address of its host if it
+    is flattened."""
     if not address.monitors:
         return ()
+    if address.flatten:
+        by_ip = _tasks_by_ip(address, config, resolutions)
+        return tuple(dict.fromkeys(task for tasks in by_ip.values() for task in tasks))
     name = address.name
     monitors = config.monitors
     return tuple([Task(name, ref.monitor, monitors[ref.monitor].port_for(ref.port)) for ref in address.monitors])
 
 
-def checked_endpoints(address: Address, config: Config) -> dict[Task, str]:
-    """The endpoint that each task of an address checks: the one in its monitor reference, or else the address's."""
-    tasks = tasks_of(address, config)
+def _tasks_by_ip(address: Address, config: Config, resolutions: Resolutions) -> dict[str, list[Task]]:
+    """The tasks that decide about each IP address of a flattened address.
+
+    A monitor for one IP version skips the other. A monitor that checks another endpoint decides about all of them.
+    """
+    tasks: dict[str, list[Task]] = {}
+    for ref in address.monitors:
+        monitor = config.monitors[ref.monitor]
+        port = monitor.port_for(ref.port)
+        for host in config.hosts_of(address):
+            if ref.endpoint or monitor.ip_version is None or TYPE_OF_POOL[monitor.ip_version] == host.type:
+                for ip in resolutions.of(host).ips:
+                    tasks.setdefault(ip, []).append(Task(address.name, ref.monitor, port, "" if ref.endpoint else ip))
+    return tasks
+
+
+def reference_of(task: Task, config: Config) -> MonitorReference | None:
+    """The entry in the monitors of an address that a task comes from; None if there is none."""
+    address = config.addresses.get(task.address)
+    for ref in address.monitors if address else ():
+        if ref.monitor == task.monitor and config.monitors[ref.monitor].port_for(ref.port) == task.port:
+            return ref
+    return None
+
+
+def endpoint_of(task: Task, config: Config) -> str | None:
+    """The endpoint that a task checks: the one in its monitor reference, or else the address's. None if the task does
+    not exist."""
+    ref = reference_of(task, config)
+    if ref is None:
+        return None
+    return ref.endpoint or config.addresses[task.address].endpoint
+
+
+def checked_endpoints(address: Address, config: Config, resolutions: Resolutions = NOTHING_RESOLVED) -> dict[Task, str]:
+    """The `endpoint_of` each task of an address."""
+    tasks = tasks_of(address, config, resolutions)
+    if address.flatten:
+        return {task: endpoint_of(task, config) or address.endpoint for task in tasks}
     return {task: ref.endpoint or address.endpoint for task, ref in zip(tasks, address.monitors, strict=True)}
 
 
-def address_status(address: Address, config: Config, verdicts: Verdicts) -> Status:
+def address_status(
+    address: Address, config: Config, verdicts: Verdicts, resolutions: Resolutions = NOTHING_RESOLVED
+) -> Status:
     """The status of an address. If lines differ, it includes the status for each line."""
-    if not address.monitors:
-        if address.enabled and address.mode == "auto" and address.name not in config.overrides:
-            return UNMONITORED_ADDRESS
-        return _address_status(address, config, Health.OK_NO_MONITOR, NOT_MONITORED)
-    task_verdicts = [(task, verdicts.get(task, UNKNOWN)) for task in tasks_of(address, config)]
-    status = _address_status(address, config, *_health(address, task_verdicts))
+    if address.flatten:
+        by_ip = _tasks_by_ip(address, config, resolutions)
+        ips = {ip: _checked_status(address, tasks, verdicts) for ip, tasks in by_ip.items()}
+        unchecked = _NOT_CHECKED if address.monitors else UNMONITORED_ADDRESS
+        checked = flattened_health(config.hosts_of(address), resolutions, ips, unchecked)
+    elif address.monitors:
+        checked = _checked_status(address, tasks_of(address, config), verdicts)
+    else:
+        checked = UNMONITORED_ADDRESS
+    if address.enabled and address.mode == "auto" and address.name not in config.overrides:
+        return checked
+    return _as_set_by_operator(address, config, checked)
+
+
+def _checked_status(address: Address, tasks: Sequence[Task], verdicts: Verdicts) -> Status:
+    """The status that follows from the verdicts on these tasks alone."""
+    task_verdicts = [(task, verdicts.get(task, UNKNOWN)) for task in tasks]
+    health, reason = _health(address, task_verdicts)
+    status = Status(health, health is not Health.EXCEPTIONAL, reason)
     differing = [verdict.lines for _, verdict in task_verdicts if verdict.lines]
     if not differing:
         return status
@@ -53,28 +114,25 @@ def address_status(address: Address, config: Config, verdicts: Verdicts) -> Stat
         return Status(health, health is not Health.EXCEPTIONAL, reason)
 
     split = split_status(differing, status_on)
-    if not split.lines:
-        return status
-    by_line = []
-    for line, checked in split.lines:
-        by_line.append((line, _address_status(address, config, checked.health, checked.reason)))
-    status = _address_status(address, config, split.health, split.reason, is_failing=True)
+    return split if split.lines else status
+
+
+def _as_set_by_operator(address: Address, config: Config, checked: Status) -> Status:
+    """The status of an address whose use does not follow its health. It keeps the health for each line."""
+    status = _operator_status(address, config, checked.health, checked.reason, is_failing=bool(checked.lines))
+    by_line = [(line, _as_set_by_operator(address, config, on_line)) for line, on_line in checked.lines]
     return replace(status, lines=tuple(by_line))
 
 
-def _address_status(
-    address: Address, config: Config, health: Health, reason: Reason, *, is_failing: bool = False
-) -> Status:
-    """The status of an address. Being disabled takes precedence, then an override, then manual mode, then health."""
+def _operator_status(address: Address, config: Config, health: Health, reason: Reason, *, is_failing: bool) -> Status:
+    """Being disabled takes precedence, then an override, then manual mode."""
     if not address.enabled:
         return Status(health, False, DISABLED)
     failure = reason if is_failing or health is Health.EXCEPTIONAL else None
     if override := config.overrides.get(address.name):
         return Status(health, override.state == "up", _override_reason(override, failure))
-    if address.mode == "manual":
-        manual_reason = Reason("manual", status=address.manual_status, cause=failure)
-        return Status(health, address.manual_status == "available", manual_reason)
-    return Status(health, health is not Health.EXCEPTIONAL, reason)
+    manual_reason = Reason("manual", status=address.manual_status, cause=failure)
+    return Status(health, address.manual_status == "available", manual_reason)
 
 
 def _override_reason(override: Override, failure: Reason | None) -> Reason:

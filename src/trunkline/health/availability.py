@@ -14,9 +14,11 @@ from functools import cache, cached_property
 from trunkline.documents.access_domain import SteeringSettings
 from trunkline.documents.config import Config, Key
 from trunkline.documents.copy_on_write import with_changes
+from trunkline.documents.host import TYPE_OF_POOL
 from trunkline.documents.index import names_by_kind
 from trunkline.documents.pool import Address, Pool
 from trunkline.health.address_status import Verdicts, address_status
+from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
 from trunkline.health.status import DISABLED, Health, Status, split_status
 from trunkline.policies.policy import down_reason
 from trunkline.reasons.reason import Reason, several, steps
@@ -31,16 +33,29 @@ HEALTHY_POOL = Status(Health.OK, True, ALL_ADDRESSES_AVAILABLE)
 
 @dataclass(frozen=True)
 class Availability:
-    """The status of every address and every pool, by name."""
+    """The status of every address and every pool, by name, and the resolutions of flattened hosts that they follow
+    from."""
 
     addresses: Mapping[str, Status] = field(default_factory=dict)
     pools: Mapping[str, Status] = field(default_factory=dict)
+    resolutions: Resolutions = NOTHING_RESOLVED
 
     @classmethod
-    def of(cls, config: Config, verdicts: Verdicts) -> Availability:
+    def of(cls, config: Config, verdicts: Verdicts, resolutions: Resolutions = NOTHING_RESOLVED) -> Availability:
         """The status of all addresses and pools."""
-        addresses = {name: address_status(address, config, verdicts) for name, address in config.addresses.items()}
-        return cls(addresses, {name: pool_status(pool, config, addresses) for name, pool in config.pools.items()})
+        addresses = {
+            name: address_status(address, config, verdicts, resolutions) for name, address in config.addresses.items()
+        }
+        pools = {name: pool_status(pool, config, addresses) for name, pool in config.pools.items()}
+        return cls(addresses, pools, resolutions)
+
+    def with_resolutions(self, resolutions: Resolutions) -> Availability:
+        """A copy with other resolutions. The statuses stay as they are until they are updated."""
+        return self if resolutions is self.resolutions else replace(self, resolutions=resolutions)
+
+    def of_type(self, record_type: str) -> Availability:
+        """The availability in answers of this record type. It differs only for flattened addresses."""
+        return replace(self, addresses=_StatusView(self.addresses, lambda status: status.of_type(record_type)))
 
     def seen_from(self, lines: Sequence[str]) -> Availability:
         """The availability for a client on these lines, the most specific first."""
@@ -52,11 +67,11 @@ class Availability:
         return self._view(lambda status: status.anywhere)
 
     def _view(self, select: Callable[[Status], Status]) -> Availability:
-        return Availability(_StatusView(self.addresses, select), _StatusView(self.pools, select))
+        return Availability(_StatusView(self.addresses, select), _StatusView(self.pools, select), self.resolutions)
 
     def with_new_verdicts(self, config: Config, verdicts: Verdicts, names: Iterable[str]) -> Availability:
         """Updates these addresses, and the pools that contain them, after their verdicts changed."""
-        changed = {name: address_status(config.addresses[name], config, verdicts) for name in names}
+        changed = {name: address_status(config.addresses[name], config, verdicts, self.resolutions) for name in names}
         return self.with_statuses(config, changed)
 
     def with_new_documents(self, config: Config, verdicts: Verdicts, keys: Collection[Key]) -> Availability:
@@ -68,7 +83,7 @@ class Availability:
         address_names = names.get(Address.kind, {}).keys()
         pool_names = names.get(Pool.kind, {}).keys()
         address_statuses = {
-            name: address_status(config.addresses[name], config, verdicts)
+            name: address_status(config.addresses[name], config, verdicts, self.resolutions)
             for name in address_names
             if name in config.addresses
         }
@@ -76,7 +91,8 @@ class Availability:
         pool_statuses = {
             name: pool_status(config.pools[name], config, addresses) for name in pool_names if name in config.pools
         }
-        return Availability(addresses, with_changes(self.pools, pool_statuses, pool_names - pool_statuses.keys()))
+        pools = with_changes(self.pools, pool_statuses, pool_names - pool_statuses.keys())
+        return Availability(addresses, pools, self.resolutions)
 
     def with_statuses(self, config: Config, statuses: Mapping[str, Status]) -> Availability:
         """Replaces the status of some addresses, such as those that the brake holds, and updates their pools."""
@@ -85,7 +101,7 @@ class Availability:
         addresses = with_changes(self.addresses, statuses)
         affected_pools = {pool for name in statuses for pool in config.pools_of_address.get(name, ())}
         pools = {name: pool_status(config.pools[name], config, addresses) for name in affected_pools}
-        return Availability(addresses, with_changes(self.pools, pools))
+        return Availability(addresses, with_changes(self.pools, pools), self.resolutions)
 
 
 class _StatusView(Mapping[str, Status]):
@@ -109,7 +125,8 @@ def pool_status(pool: Pool, config: Config, addresses: Mapping[str, Status]) -> 
     """The status of a pool. If lines differ, it includes the status for each line."""
     if _is_healthy(pool, config, addresses):
         return HEALTHY_POOL
-    statuses = {ref.address: addresses[ref.address] for ref in pool.addresses}
+    record_type = TYPE_OF_POOL.get(pool.type, "CNAME")
+    statuses = {ref.address: addresses[ref.address].of_type(record_type) for ref in pool.addresses}
     status = _pool_status(pool, config, statuses)
     differing = [address.lines for address in statuses.values() if address.is_split]
     if not (differing and pool.enabled):
@@ -126,7 +143,7 @@ def _is_healthy(pool: Pool, config: Config, addresses: Mapping[str, Status]) -> 
     """Whether the pool is enabled, and has only enabled addresses that are available on all lines."""
     for ref in pool.addresses:
         status = addresses[ref.address]
-        if status.lines or not status.available or not config.addresses[ref.address].enabled:
+        if status.lines or status.types or not status.available or not config.addresses[ref.address].enabled:
             return False
     return pool.enabled and bool(pool.addresses)
 

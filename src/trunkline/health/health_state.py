@@ -6,7 +6,7 @@ verdict combines them.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from math import inf
 
@@ -84,7 +84,7 @@ class HealthState:
         replaced = self._expected.keys() if in_place_of is None else in_place_of
         former = {task: self._expected[task] for task in replaced}
         removed = former.keys() - expected.keys()
-        taken_over = _predecessors(self._expected, expected, removed)
+        taken_over = self._of_dead_hosts(former, expected) | _predecessors(self._expected, expected, removed)
         for task in removed:
             del self._expected[task]
         self._expected.update(expected)
@@ -101,6 +101,24 @@ class HealthState:
             self.reports.pop(task, None)
         changed = [task for task, rules in expected.items() if task in self.reports and former.get(task) != rules]
         return removed, {task.address for task in changed if self._judge(task, now)}
+
+    def _of_dead_hosts(self, former: Collection[Task], expected: Iterable[Task]) -> dict[Task, Task]:
+        """Maps the tasks of new IP addresses to a former task of the same address and monitor, if all those are down.
+
+        Otherwise a dead load balancer would be up again each time that its host resolves to other IP addresses.
+        """
+        new_tasks = [task for task in expected if task.ip and task not in self._expected]
+        if not new_tasks:
+            return {}
+        siblings: dict[Task, list[Task]] = {}
+        for task in former:
+            siblings.setdefault(replace(task, ip=""), []).append(task)
+        taken_over = {}
+        for task in new_tasks:
+            earlier = siblings.get(replace(task, ip=""), [])
+            if earlier and all(self.verdicts.get(other, UNKNOWN).state is TaskState.ALERT for other in earlier):
+                taken_over[task] = min(earlier, key=str)
+        return taken_over
 
     def _take_over(self, task: Task, predecessor: Task) -> None:
         if predecessor in self.reports:

@@ -11,14 +11,20 @@ from trunkline.results.checks import TaskState
 
 @dataclass(frozen=True, slots=True, order=True)
 class Task:
-    """One thing to check: a monitor on an address. `port` is None for ping."""
+    """One thing to check: a monitor on an address. `port` is None for ping.
+
+    A flattened address has a task for each `ip` that its host resolves to. For other addresses `ip` is empty.
+    """
 
     address: str
     monitor: str
     port: int | None
+    ip: str = ""
 
     def __str__(self) -> str:
-        return f"{self.monitor} on {self.address}" + (f" port {self.port}" if self.port else "")
+        ip = f" at {self.ip}" if self.ip else ""
+        port = f" port {self.port}" if self.port else ""
+        return f"{self.monitor} on {self.address}{ip}{port}"
 
 
 def predecessors(
@@ -34,10 +40,10 @@ def predecessors(
         return {}
     new_requests = {request for request in new.values() if request is not None}
     by_request = {request: task for task, request in before if request in new_requests}
-    by_names = {(task.address, task.monitor): task for task in gone}
+    by_names = {(task.address, task.monitor, task.ip): task for task in gone}
     taken_over = {}
     for task, request in new.items():
-        predecessor = by_names.get((task.address, task.monitor)) or by_request.get(request)
+        predecessor = by_names.get((task.address, task.monitor, task.ip)) or by_request.get(request)
         if predecessor:
             taken_over[task] = predecessor
     return taken_over

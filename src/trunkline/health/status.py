@@ -34,6 +34,14 @@ class Status:
     available: bool
     reason: Reason
     lines: ByLine[Status] = ()
+    down_ips: tuple[tuple[str, Status], ...] = ()
+    """For a flattened address: its IP addresses that are down on some or all lines."""
+    types: tuple[tuple[str, Status], ...] = ()
+    """For a flattened address: its status for A and for AAAA, if they are not available for the same clients."""
+
+    def of_type(self, record_type: str) -> Status:
+        """The status in answers of this record type."""
+        return dict(self.types).get(record_type, self) if self.types else self
 
     def on(self, lines: Sequence[str]) -> Status:
         """The status for a client on these lines, the most specific first."""
@@ -58,6 +66,8 @@ class Status:
 
     def steers_as(self, other: Status) -> bool:
         """Whether this status and `other` mean availability for the same clients."""
+        if self.types or other.types:
+            return all(self.of_type(type_).steers_as(other.of_type(type_)) for type_ in ("A", "AAAA"))
         if not (self.is_split or other.is_split):
             return self.available == other.available
         return self._availability_by_line() == other._availability_by_line()

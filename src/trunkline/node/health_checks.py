@@ -11,7 +11,9 @@ from trunkline.documents.config import Config, count_changes
 from trunkline.documents.failover_time import lasts
 from trunkline.health.address_status import checked_endpoints
 from trunkline.health.health_state import ExpectedTask, HealthState
+from trunkline.health.lookup import HostNews
 from trunkline.health.observation import Report, Task
+from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
 from trunkline.probes.assignment import Assignment, assignments_of, changed_checks, expected_of
 from trunkline.probes.prober import Prober
 from trunkline.probes.scheduler import MAX_CONCURRENT_CHECKS, CheckScheduler, Tallies
@@ -22,6 +24,10 @@ MIN_CLOCK_STEP = 0.5
 """A jump of the clock counts only if it is larger than this many seconds."""
 
 
+News = Report | HostNews
+"""What nodes pass on to each other."""
+
+
 class _ChangedTasks(NamedTuple):
     """New tasks. They replace the tasks in `former`, or all tasks if `former` is None."""
 
@@ -30,16 +36,34 @@ class _ChangedTasks(NamedTuple):
     assignments: Mapping[Task, Assignment]
 
 
-def _compare(before: Config | None, after: Config, location: str) -> _ChangedTasks:
-    names = changed_checks(before, after) if before else None
-    former = expected_of(before, location, names) if before else None
-    return _ChangedTasks(former, expected_of(after, location, names), assignments_of(after, location, names))
+class _Basis(NamedTuple):
+    """What the tasks follow from."""
+
+    config: Config
+    resolutions: Resolutions
+
+
+def _compare(before: _Basis | None, after: _Basis, location: str) -> _ChangedTasks:
+    names = None
+    former = None
+    if before:
+        names = {*changed_checks(before.config, after.config), *_with_other_ips(before, after)}
+        former = expected_of(before.config, location, names, before.resolutions)
+    expected = expected_of(after.config, location, names, after.resolutions)
+    return _ChangedTasks(former, expected, assignments_of(after.config, location, names, after.resolutions))
+
+
+def _with_other_ips(before: _Basis, after: _Basis) -> list[str]:
+    """The monitored addresses whose hosts may resolve to other IP addresses."""
+    hosts = after.resolutions.changed_since(before.resolutions)
+    return [name for name in after.config.addresses_with(hosts) if after.config.addresses[name].monitors]
 
 
 class HealthChecks:
     """The checks of one `location`. `changed` are the addresses whose verdicts changed since the last publication.
 
-    `reported` is called after each report. `listeners` receive all reports.
+    `reported` is called after each report. `listeners` receive all reports. `clock_set` is called with the seconds by
+    which the clock has jumped.
     """
 
     def __init__(
@@ -48,41 +72,58 @@ class HealthChecks:
         self.health = HealthState()
         self.changed: set[str] = set()
         self.scheduler = CheckScheduler(prober, location, self._take_own, at_once=at_once)
-        self.listeners: list[Callable[[Collection[Report]], None]] = []
+        self.listeners: list[Callable[[Collection[News]], None]] = []
         self._reported = reported
         self.location = location
         self._clock_offset = time.time() - time.monotonic()
         self._loaded_reports: tuple[Report, ...] = ()
-        self._assigned: Config | None = None
+        self._assigned: _Basis | None = None
+        self.clock_set: Callable[[float], None] = lambda step: None
 
     def load(self, tallies: Tallies, reports: tuple[Report, ...]) -> None:
         """Loads the saved state of an earlier process: its checks, and the reports of other locations."""
         self.scheduler.load(tallies)
         self._loaded_reports = reports
 
-    def begin(self, config: Config) -> None:
+    def begin(self, config: Config, resolutions: Resolutions = NOTHING_RESOLVED) -> None:
         """Starts the checks. The loaded verdicts count until each task has been checked."""
-        self.assign(config)
+        self.assign(config, resolutions)
         self.take(self.scheduler.last_reports())
         self.take(self._earlier_reports(config))
         self.health.expect_first_results()
 
-    def assign(self, config: Config) -> None:
-        """Updates the checks to these documents, and removes the reports on tasks that no longer exist."""
-        if config is not self._assigned:
-            self._use(config, _compare(self._assigned, config, self.location))
+    @property
+    def resolutions(self) -> Resolutions:
+        """The resolutions whose IP addresses are being checked."""
+        return self._assigned.resolutions if self._assigned else NOTHING_RESOLVED
 
-    async def follow(self, config: Config) -> None:
+    def assign(self, config: Config, resolutions: Resolutions = NOTHING_RESOLVED) -> None:
+        """Updates the checks to these documents and resolutions, and removes the reports on former tasks."""
+        basis = _Basis(config, resolutions)
+        if not self._is_assigned(basis):
+            self._use(basis, _compare(self._assigned, basis, self.location))
+
+    async def follow(self, config: Config, resolutions: Resolutions = NOTHING_RESOLVED) -> None:
         """Does what `assign` does, but compares many documents in a thread. Only one caller may use it at a time."""
         before = self._assigned
-        if before is None:
-            self.assign(config)
-        elif config is not before:
-            compared = await off_loop(lambda: _compare(before, config, self.location), count_changes(before, config))
-            self._use(config, compared)
+        after = _Basis(config, resolutions)
+        if before is None or before.config is config:
+            self.assign(config, resolutions)
+        else:
+            change_count = count_changes(before.config, config)
+            self._use(after, await off_loop(lambda: _compare(before, after, self.location), change_count))
 
-    def _use(self, config: Config, tasks: _ChangedTasks) -> None:
-        self._assigned = config
+    def use_resolutions(self, resolutions: Resolutions) -> None:
+        """Updates the checks to other resolutions, with the same documents."""
+        if self._assigned:
+            self.assign(self._assigned.config, resolutions)
+
+    def _is_assigned(self, basis: _Basis) -> bool:
+        assigned = self._assigned
+        return assigned is not None and assigned.config is basis.config and assigned.resolutions is basis.resolutions
+
+    def _use(self, basis: _Basis, tasks: _ChangedTasks) -> None:
+        self._assigned = basis
         _, changed = self.health.expect(tasks.expected, time.time(), tasks.former)
         self.changed |= changed
         self.scheduler.assign(self._down_first(tasks.assignments), tasks.former)
@@ -92,9 +133,13 @@ class HealthChecks:
         reports = tuple(reports)
         self.changed |= self.health.add_reports(reports, self.now())
         if pass_on:
-            for listener in self.listeners:
-                listener(reports)
+            self.pass_on(reports)
         self._reported()
+
+    def pass_on(self, news: Collection[News]) -> None:
+        """Gives news to all `listeners`."""
+        for listener in self.listeners:
+            listener(news)
 
     def now(self) -> float:
         """The time in seconds since the epoch. If the clock was set, the times in the reports are adjusted first."""
@@ -103,6 +148,7 @@ class HealthChecks:
         step = offset - self._clock_offset
         if abs(step) > MIN_CLOCK_STEP:
             self.health.follow_clock(step)
+            self.clock_set(step)
             self._clock_offset = offset
         return now
 
@@ -114,11 +160,11 @@ class HealthChecks:
 
     def state_of(self, names: Collection[str]) -> tuple[Tallies, tuple[Report, ...]]:
         """The state of this node's checks of these addresses, and the reports of other locations on them."""
-        config = self._assigned or Config()
+        config = self._assigned.config if self._assigned else Config()
         addresses = [config.addresses[name] for name in names if name in config.addresses]
         endpoints: dict[Task, str] = {}
         for address in addresses:
-            endpoints |= checked_endpoints(address, config)
+            endpoints |= checked_endpoints(address, config, self.resolutions)
         tallies = {}
         for task, endpoint in endpoints.items():
             if tally := self.scheduler.tally_of(task, endpoint):

@@ -41,10 +41,12 @@ from trunkline.node.change_feed import ChangeFeed
 from trunkline.node.documents_file import DOCUMENTS, DocumentsFile
 from trunkline.node.event_log import EventLog
 from trunkline.node.health_checks import HealthChecks
+from trunkline.node.host_lookups import HostLookups
 from trunkline.node.loops.active_members import ActiveMembers
 from trunkline.node.loops.blind_spots import BlindSpotWatch
 from trunkline.node.loops.check_problems import CheckProblems
 from trunkline.node.loops.cookie_secret import CookieRotation
+from trunkline.node.loops.host_problems import HostProblems
 from trunkline.node.loops.location_lines import LocationLines
 from trunkline.node.loops.loop import Loop, Trigger
 from trunkline.node.loops.overload import LostQueryWatch, OverloadWatch, lost_queries
@@ -66,12 +68,14 @@ from trunkline.node.staged_documents import StagedDocuments
 from trunkline.node.state_file import HealthChange
 from trunkline.node.store_session import SYSTEM_USER, StoreSession, config_reusing
 from trunkline.node.write_lock import WriteLock
+from trunkline.probes.lookup_scheduler import Resolve, resolve_nothing
 from trunkline.probes.prober import Prober
 from trunkline.probes.scheduler import MAX_CONCURRENT_CHECKS
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.answers import Incident
 from trunkline.results.checks import TaskState
 from trunkline.results.logs import DeliveryResult
+from trunkline.runtime.destinations import DEFAULT, Destinations
 from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import restart_on_error
 from trunkline.snapshot.incidents import find_incidents
@@ -86,6 +90,7 @@ class Node:
     takes_over   this process takes over from one that still answers, so it must not start without the store
     answering    the engine already answers with the last snapshot, which is current
     is_restored  the store comes from a backup
+    resolve      looks up flattened hosts; only IP addresses in `destinations` are used
     """
 
     def __init__(
@@ -103,6 +108,8 @@ class Node:
         answering: bool = False,
         is_restored: bool = False,
         send_alert: Send = send,
+        resolve: Resolve = resolve_nothing,
+        destinations: Destinations = DEFAULT,
     ) -> None:
         self.place = place
         """The name of this node, which is also the name of its location."""
@@ -139,6 +146,9 @@ class Node:
         """Runs the health checks of this location."""
         self.report_listeners = self._checks.listeners
         """Functions that are called with new reports."""
+        self.hosts = HostLookups(resolve, place, destinations, self._hosts_resolved, self._checks.pass_on)
+        """The lookups of flattened hosts at all locations, and the resolutions that follow from them."""
+        self._checks.clock_set = self.hosts.follow_clock
 
         self.engine = engine
         """Answers the queries."""
@@ -149,7 +159,7 @@ class Node:
         )
         """Compiles the answers and sends them to the engine."""
         self._restart_state = RestartState(
-            saved, self.publisher, self._checks, line_tables, self.problems, self._owns_state_folder
+            saved, self.publisher, self._checks, self.hosts, line_tables, self.problems, self._owns_state_folder
         )
         """What the next process needs to continue."""
         self.token_uses = self._restart_state.token_uses
@@ -161,6 +171,7 @@ class Node:
             self.publisher,
             self.staged,
             self._checks,
+            self.hosts,
             self._restart_state.file,
             self.problems,
             self._changes,
@@ -211,6 +222,7 @@ class Node:
             CookieRotation(self.documents),
             Retention(self.documents),
             check_problems,
+            HostProblems(self.hosts),
             BlindSpotWatch(self.health, lambda: self.publisher.compiled.config, self.place, check_problems.has_fault),
             self.overload,
             LostQueryWatch(partial(lost_queries, self.engine)),
@@ -225,6 +237,7 @@ class Node:
         services: dict[str, Callable[[], Awaitable[None]]] = {
             "the loops that derive state": self.loops.run,
             "the delivery of alerts": self._delivery.run,
+            "the lookups of hosts": self.hosts.scheduler.run,
             "the query log": partial(write_query_log, self.engine),
             "the saving of the state": self._restart_state.file.save_loop,
             "the sampling for charts": self.recorder.run,
@@ -392,9 +405,9 @@ class Node:
         """The newest revision whose overrides are published. Its other documents may not be published yet."""
         return self._publishing.followed
 
-    async def wait_for_documents(self, since: Config, within: float) -> bool:
-        """Waits until `applied` is no longer `since`. Returns False after `within` seconds."""
-        return await self._changes.until(lambda: self.applied is not since, within)
+    async def wait_until(self, condition: Callable[[], bool], within: float) -> bool:
+        """Waits for a condition that is tested after each change. Returns False after `within` seconds."""
+        return await self._changes.until(condition, within)
 
     async def wait_until_published(self, within: float) -> bool:
         """Waits until the documents that are now in `applied` are published. Returns False after `within` seconds."""
@@ -513,6 +526,9 @@ class Node:
     def _report_received(self) -> None:
         self._publishing.report_received()
 
+    def _hosts_resolved(self) -> None:
+        self._publishing.wake()
+
     async def _record(self, change: HealthChange) -> None:
         await self._restart_state.record(change)
 
@@ -534,7 +550,7 @@ class Node:
         config = self.publisher.compiled.config
         if name not in config.addresses:
             return False
-        for task in tasks_of(config.addresses[name], config):
+        for task in tasks_of(config.addresses[name], config, self.hosts.resolutions):
             for report, is_current in self.health.reports_on(task, time.time()):
                 if is_current and report.state is TaskState.OK and line in lines_of_location(report.place, config):
                     return True

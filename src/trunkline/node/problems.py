@@ -42,7 +42,10 @@ DNS_OVERLOAD = "dns_overload"
 DNS_PROXY = "dns_proxy"
 """The code for messages that are dropped at the addresses for proxies."""
 
-SHARED = frozenset({ROLLOUT, CLOCKS, CANNOT_CHECK, LOCATIONS_SILENT, LOCATIONS_CUT_OFF})
+HOSTS_UNRESOLVED = "hosts_unresolved"
+"""The code for flattened host names that cannot be resolved."""
+
+SHARED = frozenset({ROLLOUT, CLOCKS, CANNOT_CHECK, LOCATIONS_SILENT, LOCATIONS_CUT_OFF, HOSTS_UNRESOLVED})
 """Problems that several nodes have at the same time. Only one node sends the alert."""
 
 ALERT_DELAYS = {LOCATIONS_SILENT: 55.0}

@@ -14,6 +14,7 @@ at each start. So the node rejects such documents, and keeps its earlier answers
 from __future__ import annotations
 
 import asyncio
+import time
 from enum import Enum, auto
 from itertools import islice
 from typing import NamedTuple
@@ -25,6 +26,7 @@ from trunkline.errors import NotReady
 from trunkline.lines.table import LineTable
 from trunkline.node.change_feed import ChangeFeed
 from trunkline.node.health_checks import HealthChecks
+from trunkline.node.host_lookups import HostLookups
 from trunkline.node.problems import NOT_COMPILED, NOT_PUBLISHED, Problems
 from trunkline.node.publisher import EngineUpdate, Publisher
 from trunkline.node.staged_documents import StagedDocuments
@@ -34,9 +36,13 @@ from trunkline.runtime import supervise
 from trunkline.runtime.logs import log
 from trunkline.runtime.memory import ignore_present_objects
 from trunkline.runtime.supervise import uninterrupted
+from trunkline.runtime.threads import is_set_within
 
 FINAL_PUBLICATION_TIMEOUT = 60.0
 """Seconds that a stopping node waits until the last write is published."""
+
+FIRST_LOOKUP_TIMEOUT = 10.0
+"""The most seconds for which documents wait until their new hosts have been looked up."""
 
 MAX_TOUCHED = 1000
 """If a publication concerns more documents than this, the status of every document counts as changed."""
@@ -90,6 +96,7 @@ class PublishLoop:
         publisher: Publisher,
         documents: StagedDocuments,
         checks: HealthChecks,
+        hosts: HostLookups,
         state_file: StateFile,
         problems: Problems,
         changes: ChangeFeed,
@@ -102,6 +109,7 @@ class PublishLoop:
         self._publisher = publisher
         self._documents = documents
         self._checks = checks
+        self._hosts = hosts
         self._state_file = state_file
         self._problems = problems
         self._changes = changes
@@ -226,15 +234,16 @@ class PublishLoop:
         """Waits for documents that can be published, publishes them, and starts the engine."""
         while not self._documents.has_documents:
             await self._next_work()
+        await self._wait_for_hosts(self._documents.config)
         if not self.published:
-            self._checks.begin(self._documents.config)
+            self._checks.begin(self._documents.config, self._hosts.resolutions)
             if not self._state_file.state:
                 await self._wait_for_first_round()
             self._checks.changed.clear()  # there were no answers yet, so nothing can change
         while not await self._publish_documents(self._documents.config):
             while self._is_rejected(self._documents.config):
                 await self._next_work()
-            self._checks.assign(self._documents.config)
+            await self._assign_newest()
         self._start_engine()
 
     async def _publish_next_change(self) -> None:
@@ -247,15 +256,29 @@ class PublishLoop:
         await self._publish_table()
         config = self._documents.config
         if self._is_pending(config):
-            await self._checks.follow(config)
+            await self._wait_for_hosts(config)
+            await self._checks.follow(config, self._hosts.resolutions)
             with self._checks.scheduler.without_new_tasks():
                 if not await self._publish_documents(config):
                     await self._publish_overrides(config)
                 await self._notify_published()  # writers wait for it, and the verdicts below may take as long again
                 await uninterrupted(self._publisher.log_postponed_update())
-        if self._checks.changed or self._publisher.held:
+        await self._hosts.follow(self._publisher.compiled.config, self._publisher.compiler)
+        self._hosts.forget_unused()
+        await self._publish_health()
+
+    async def _publish_health(self) -> None:
+        """Publishes new verdicts and resolutions, if there are any."""
+        resolutions = self._hosts.resolutions
+        is_resolved_anew = resolutions is not self._publisher.current.resolutions
+        if is_resolved_anew:
+            self._checks.use_resolutions(resolutions)
+            self._publisher.resolutions = resolutions
+        has_verdicts = bool(self._checks.changed or self._publisher.held)
+        if has_verdicts or is_resolved_anew:
             changed = self._checks.take_changed()
             await uninterrupted(self._publisher.publish_health(self._checks.health.verdicts, changed))
+        if has_verdicts:
             self._state_file.urgent.set()
 
     def _is_pending(self, config: Config) -> bool:
@@ -295,6 +318,7 @@ class PublishLoop:
     async def _send(self, config: Config) -> None:
         verdicts = dict(self._checks.health.verdicts)
         changed = frozenset(self._checks.changed)
+        self._publisher.resolutions = self._checks.resolutions
         await uninterrupted(self._publisher.publish_documents(config, verdicts, changed, replace_all=self._replace_all))
         self._replace_all = False
 
@@ -325,7 +349,27 @@ class PublishLoop:
             if self.phase is Phase.WAITING:
                 self.reason = Reason("first_round", count=len(pending), task=str(next(iter(pending))))
             await self._next_work()
-            self._checks.assign(self._documents.config)
+            await self._assign_newest()
+
+    async def _assign_newest(self) -> None:
+        """Has the hosts of the newest documents resolved and their addresses checked, before they are published."""
+        await self._hosts.follow(self._documents.config, self._publisher.compiler)
+        self._checks.assign(self._documents.config, self._hosts.resolutions)
+
+    async def _wait_for_hosts(self, config: Config) -> None:
+        """Waits for the first lookups of new hosts, so that their names are never without an answer. Meanwhile failover
+        continues with the published documents."""
+        await self._hosts.follow(config, self._publisher.compiler)
+        if not self._hosts.has_pending:
+            return
+        deadline = time.monotonic() + FIRST_LOOKUP_TIMEOUT
+        while self._hosts.has_pending and await is_set_within(self._work, deadline - time.monotonic()):
+            self._work.clear()
+            if self.published and not self._replace_all:
+                await self._publish_health()
+            if time.monotonic() >= deadline:
+                break
+        self._work.set()  # newer documents may have arrived
 
     async def _next_work(self) -> None:
         await self._work.wait()

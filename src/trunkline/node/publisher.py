@@ -22,6 +22,7 @@ from trunkline.documents.pool import Address, Pool
 from trunkline.engine import Engine
 from trunkline.health.address_status import Verdicts
 from trunkline.health.availability import Availability, DomainStatuses
+from trunkline.health.resolution import NOTHING_RESOLVED
 from trunkline.health.status import Status
 from trunkline.lines.custom_lines import apply_custom_lines
 from trunkline.lines.table import LineTable
@@ -143,6 +144,8 @@ class Publisher:
         self._record = record
         self._recent_changes = RecentChanges()
         self._postponed: _PostponedComparison | None = None
+        self.resolutions = NOTHING_RESOLVED
+        """The resolutions for the next publication of documents or health. Set it only between publications."""
 
     @property
     def compiler(self) -> Compiler:
@@ -202,12 +205,16 @@ class Publisher:
         await self._adopt(after, self.compiled.config.access_domains.keys(), ())
 
     async def publish_health(self, verdicts: Verdicts, names: Collection[str]) -> None:
-        """Publishes the new verdicts on these addresses, unless they change more answers than the brake allows."""
+        """Publishes the new verdicts on these addresses, unless they change more answers than the brake allows.
+
+        It publishes new `resolutions` too. The brake holds only their effect on the status of addresses.
+        """
         before = self.published
         config = self.compiled.config
         brake = config.settings.brake
-        known = [name for name in names if name in config.addresses]
-        current = await off_loop(lambda: before.current.with_new_verdicts(config, verdicts, known), len(known))
+        known = {name for name in names if name in config.addresses} | self._with_new_resolution(config)
+        resolved = before.current.with_resolutions(self.resolutions)
+        current = await off_loop(lambda: resolved.with_new_verdicts(config, verdicts, known), len(known))
         names = set(known)
         if before.held:
             names.update(before.held.statuses)
@@ -219,7 +226,7 @@ class Publisher:
             compiled = before.compiler.recompile(before.compiled, config, current, keys)
             return keys, EngineState(before.compiler, current, compiled, current)
 
-        keys, after = await off_loop(recompile, _count_domains(decisive, config))
+        keys, after = await off_loop(recompile, _count_domains(decisive, config) + self._count_resolved(config))
         changes: FirstChanges | None = None
         if brake.per_cent is not None:
             changes = await _answer_changes(self.published, after, keys)
@@ -230,7 +237,7 @@ class Publisher:
         old_snapshot = before.compiled.snapshot
         new_snapshot = after.compiled.snapshot
         await self._record(HealthChange(names, old_snapshot, new_snapshot))
-        await off_loop(lambda: self.engine.publish(difference(old_snapshot, new_snapshot)), len(keys))
+        await off_loop(lambda: self.engine.publish(difference(old_snapshot, new_snapshot)), len(keys) + len(known))
         await self._adopt(after, keys, _status_keys(names, config), changes)
 
     def with_held_statuses(self, config: Config, current: Availability) -> Availability:
@@ -259,7 +266,26 @@ class Publisher:
         frozen = frozen_statuses(config, current, {name: statuses[name] for name in names if name in statuses})
         after = replace(self.published, current=current, held=Frozen(since, reason, revision, frozen))
         await self._record(HealthChange(names, self.compiled.snapshot, self.compiled.snapshot, held=after.held))
+        if after.availability.resolutions is not self.resolutions:
+            after = await asyncio.to_thread(self._publish_resolutions, after)
         await self._adopt(after, (), _status_keys(names, config), NO_CHANGES)
+
+    def _publish_resolutions(self, before: EngineState) -> EngineState:
+        """Publishes new resolutions with the same statuses."""
+        availability = before.availability.with_resolutions(self.resolutions)
+        compiled = before.compiler.recompile(before.compiled, before.compiled.config, availability, ())
+        self.engine.publish(difference(before.compiled.snapshot, compiled.snapshot))
+        return replace(before, availability=availability, compiled=compiled)
+
+    def _with_new_resolution(self, config: Config) -> set[str]:
+        """The flattened addresses whose resolution is not published yet."""
+        return set(config.addresses_with(self.resolutions.changed_since(self.current.resolutions)))
+
+    def _count_resolved(self, config: Config) -> int:
+        """An upper bound for the number of names whose answers change with the new resolutions."""
+        if self.resolutions is self.current.resolutions:
+            return 0
+        return _count_domains(self._with_new_resolution(config), config) + len(config.aliases)
 
     def _statuses_still_held(self, config: Config) -> Mapping[str, Status]:
         """The held statuses; none if an operator has released them or these documents set no brake."""
@@ -270,7 +296,7 @@ class Publisher:
 
     def _publish_everything(self, config: Config, verdicts: Verdicts, changed: Collection[str]) -> _Publication:
         compiler = self.compiler.with_other_lines(apply_custom_lines(self.table, config.lines.values()))
-        current = Availability.of(config, verdicts)
+        current = Availability.of(config, verdicts, self.resolutions)
         frozen = self._statuses_to_keep(config, current, changed)
         availability = current.with_statuses(config, frozen)
         compiled = compiler.compile(config, availability)
@@ -293,8 +319,8 @@ class Publisher:
         before = self.published
         affected = affected_names(before.compiled.config, config)
         reevaluated = [(kind, name) for kind in (Address.kind, Pool.kind) for name in affected.get(kind, ())]
-        reevaluated += _status_keys(changed, config)
-        current = before.current.with_new_documents(config, verdicts, reevaluated)
+        reevaluated += _status_keys({*changed, *self._with_new_resolution(config)}, config)
+        current = before.current.with_resolutions(self.resolutions).with_new_documents(config, verdicts, reevaluated)
         frozen = self._statuses_to_keep(config, current, changed)
         released = before.held.statuses.keys() - frozen.keys() if before.held else ()
         keys = affected.get(AccessDomain.kind, {}) | dict.fromkeys(_domains_of(released, config))
@@ -376,7 +402,7 @@ def _is_decisive(before: Status | None, after: Status | None) -> bool:
 
 
 def _is_available_everywhere(status: Status | None) -> bool:
-    return status is not None and status.available and not status.lines
+    return status is not None and status.available and not (status.lines or status.down_ips or status.types)
 
 
 def _count_domains(addresses: Collection[str], config: Config) -> int:

@@ -8,6 +8,7 @@ from pathlib import Path
 
 from trunkline.line_tables.tables import LineTables
 from trunkline.node.health_checks import HealthChecks
+from trunkline.node.host_lookups import HostLookups
 from trunkline.node.problems import Problems
 from trunkline.node.publisher import Publisher
 from trunkline.node.saved_state import SavedState, TokenUses
@@ -18,7 +19,7 @@ from trunkline.steering.brake import Frozen
 
 
 class RestartState:
-    """The snapshot, the state of the health checks, what the brake holds, and the last uses of tokens.
+    """The snapshot, the state of health checks and lookups, what the brake holds, and the last uses of tokens.
 
     `path` is the file of the snapshot. Nothing is written while `may_write` returns False.
     """
@@ -28,6 +29,7 @@ class RestartState:
         path: Path,
         publisher: Publisher,
         checks: HealthChecks,
+        hosts: HostLookups,
         line_tables: LineTables,
         problems: Problems,
         may_write: Callable[[], bool],
@@ -36,6 +38,7 @@ class RestartState:
         self.token_uses = TokenUses()
         self._publisher = publisher
         self._checks = checks
+        self._hosts = hosts
         self._line_tables = line_tables
         self._newest = publisher.compiled.snapshot, SavedState(0, {})
         """What to save. It is a single value because a thread may read it at any time."""
@@ -47,6 +50,7 @@ class RestartState:
         if state is None:
             return
         self._checks.load(state.tallies, state.reports)
+        self._hosts.load(state.hosts)
         self.token_uses.load(state.token_uses)
         self._publisher.hold(state.held)
         if state.held:
@@ -88,6 +92,7 @@ class RestartState:
             reports=self._checks.health.reports_of_others(self._checks.location),
             table=self._table_number(),
             token_uses=self.token_uses.saved,
+            hosts=tuple(self._hosts.news()),
         )
         return snapshot, state
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import time
+from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
@@ -11,6 +12,8 @@ from math import inf
 from pathlib import Path
 from typing import Any
 
+from trunkline.documents.host import Host
+from trunkline.health.lookup import HostNews, Lookup, SerialOffset
 from trunkline.health.observation import Report, Task
 from trunkline.health.status import Health, Status
 from trunkline.health.tally import Tally
@@ -43,6 +46,7 @@ class SavedState:
     reports     the last reports of other locations
     held        addresses whose earlier status answers still use, because the brake limits how many answers may change
     token_uses  when and from where each token was last used
+    hosts       the last lookups of flattened hosts, and the offsets of serials
     """
 
     revision: int
@@ -51,6 +55,7 @@ class SavedState:
     held: Frozen | None = None
     table: int | None = EMBEDDED
     token_uses: Mapping[str, TokenUse] = field(default_factory=dict)
+    hosts: tuple[HostNews, ...] = ()
 
 
 def rows_of(state: SavedState) -> Iterator[Row]:
@@ -59,6 +64,21 @@ def rows_of(state: SavedState) -> Iterator[Row]:
     yield from health_rows(state.tallies, state.reports, state.held)
     for name, use in state.token_uses.items():
         yield "token_use", name, 0, _fields(use)
+    yield from map(_host_row, state.hosts)
+
+
+def _host_row(news: HostNews) -> Row:
+    if isinstance(news, SerialOffset):
+        return "serial_offset", news.zone, 0, _fields(news)
+    body = {**_fields(news), "failure": news.failure.as_json() if news.failure else None}
+    return "lookup", f"{news.host}/{news.location}/{news.line}", 0, body
+
+
+def _read_lookup(row: Mapping[str, Any]) -> Lookup:
+    fields = {name: row[name] for name in Lookup.__slots__ if name in row}
+    fields.update(host=Host(*row["host"]), ips=tuple(row["ips"]), denied=tuple(row["denied"]))
+    fields.update(failure=read_reason(row["failure"], "") if row["failure"] else None)
+    return Lookup(**fields)
 
 
 def health_rows(tallies: Tallies, reports: Iterable[Report], held: Frozen | None) -> Iterator[Row]:
@@ -72,21 +92,28 @@ def health_rows(tallies: Tallies, reports: Iterable[Report], held: Frozen | None
 
 def _tally_row(body: Mapping[str, Any]) -> Row:
     key = f"{body['address']}/{body['monitor']}/{body['port']}/{body['endpoint']}"
+    if ip := body.get("ip"):
+        key += f"/{ip}"
     return "tally", key, 0, body
 
 
 def _report_row(body: Mapping[str, Any]) -> Row:
-    key_parts = body["place"], *body["task"].values()
+    task = body["task"]
+    key_parts = [body["place"], task["address"], task["monitor"], task["port"]]
+    if ip := task.get("ip"):
+        key_parts.append(ip)
     return "report", "/".join(map(str, key_parts)), 0, body
 
 
 def state_of(rows: Iterable[Row]) -> SavedState:
     """The state in these rows."""
-    bodies: dict[str, dict[str, Any]] = {kind: {} for kind in ("answers", "held", "tally", "report", "token_use")}
+    bodies: defaultdict[str, dict[str, Any]] = defaultdict(dict)
     for kind, key, _, body in rows:
         bodies[kind][key] = body
     answers = bodies["answers"][""]
     held = bodies["held"].get("")
+    lookups = [_read_lookup(row) for row in bodies["lookup"].values()]
+    offsets = [SerialOffset(**row) for row in bodies["serial_offset"].values()]
     return SavedState(
         int(answers["revision"]),
         dict(map(_read_tally, bodies["tally"].values())),
@@ -94,16 +121,17 @@ def state_of(rows: Iterable[Row]) -> SavedState:
         _read_held(held) if held else None,
         answers["table"],
         {name: TokenUse(float(use["at"]), str(use["address"])) for name, use in bodies["token_use"].items()},
+        (*lookups, *offsets),
     )
 
 
-def _fields(value: Task | Tally | Report | TokenUse) -> dict[str, Any]:
+def _fields(value: Task | Tally | Report | TokenUse | HostNews) -> dict[str, Any]:
     """The fields by name, ten times as fast as dataclasses.asdict: there may be 100,000 rows."""
     return {name: getattr(value, name) for name in value.__slots__}
 
 
 def _read_tally(row: Mapping[str, Any]) -> tuple[tuple[Task, str], Tally]:
-    task = Task(row["address"], row["monitor"], row["port"])
+    task = Task(row["address"], row["monitor"], row["port"], row.get("ip", ""))
     return (task, row["endpoint"]), Tally(**_fields_in(Tally, row))
 
 

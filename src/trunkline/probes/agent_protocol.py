@@ -6,13 +6,17 @@ Times are sent relative to now, in seconds, because the clocks of the machines m
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
-from typing import Annotated, Any, Literal
+from collections.abc import Iterable, Mapping
+from ipaddress import IPv4Address, IPv6Address
+from typing import Annotated, Any, Literal, Self
 
-from pydantic import AfterValidator, ConfigDict, Field, ValidationError, field_validator
+from pydantic import AfterValidator, ConfigDict, Field, ValidationError, field_validator, model_validator
 
-from trunkline.documents.document import Name, Part
+from trunkline.documents.dns_name import DomainName
+from trunkline.documents.document import Name, Part, Ttl
+from trunkline.documents.host import AddressType, Host
 from trunkline.documents.monitors.monitor import Monitor, Port
+from trunkline.health.lookup import MAX_IPS, Lookup
 from trunkline.health.observation import Report, Task
 from trunkline.health.tally import Tally
 from trunkline.probes.assignment import Assignment
@@ -49,11 +53,12 @@ class AssignedCheck(Message):
     endpoint: str
     monitor: Name
     port: Port | None = None
+    ip: str = Field("", max_length=45, description="for a flattened address: the IP address to connect to")
 
     @property
     def task(self) -> Task:
         """The health task."""
-        return Task(self.address, self.monitor, self.port)
+        return Task(self.address, self.monitor, self.port, self.ip)
 
 
 class CheckReport(AssignedCheck):
@@ -87,6 +92,7 @@ class CheckReport(AssignedCheck):
             endpoint=endpoint,
             monitor=task.monitor,
             port=task.port,
+            ip=task.ip,
             state=report.state.value,
             detail=report.detail[:MAX_REASON_LENGTH],
             ago=min(max(0.0, now - report.since), MAX_SECONDS),
@@ -107,6 +113,77 @@ class CheckReport(AssignedCheck):
         return Report(self.task, location, state, reason, since, expires, self.unable, checked, self.latency)
 
 
+Seconds = Annotated[float, Field(ge=0, le=MAX_SECONDS, allow_inf_nan=False)]
+
+IpAddresses = Annotated[tuple[Annotated[str, Field(max_length=45)], ...], Field(max_length=MAX_IPS)]
+
+
+class AssignedHost(Message):
+    """A host name to resolve for a record type, because it is flattened."""
+
+    name: DomainName
+    type: AddressType
+
+
+class LookupReport(AssignedHost):
+    """The latest lookup of a host at one location."""
+
+    line: str = Field("", max_length=64, description="the line whose client subnet was sent; empty without a subnet")
+    ips: IpAddresses = Field((), description="after a failure or NXDOMAIN: the last IP addresses")
+    ttl: Ttl = 0
+    exists: bool = Field(True, description="false after NXDOMAIN")
+    canonical_name: str = Field("", max_length=1024, description="the end of the CNAME chain")
+    ignores_subnet: bool = Field(False, description="the response does not depend on the client subnet")
+    denied: IpAddresses = Field((), description="the IP addresses that a node has dropped")
+    failure: Annotated[dict[str, Any] | None, AfterValidator(_drop_if_too_long)] = Field(
+        None, description="why the latest attempt had no result"
+    )
+    resolved: Seconds | None = Field(None, description="seconds since the last result")
+    attempted: Seconds = Field(description="seconds since the latest attempt")
+
+    @model_validator(mode="after")
+    def _has_ips_of_its_type(self) -> Self:
+        parse = IPv4Address if self.type == "A" else IPv6Address
+        for ip in self.ips:
+            parse(ip)  # raises a ValueError
+        return self
+
+    @classmethod
+    def of(cls, lookup: Lookup, now: float) -> LookupReport:
+        """The message for a lookup that is sent at `now`, in seconds since the epoch."""
+        return cls.model_construct(
+            name=lookup.host.name,
+            type=lookup.host.type,
+            line=lookup.line,
+            ips=lookup.ips,
+            ttl=lookup.ttl,
+            exists=lookup.exists,
+            canonical_name=lookup.canonical_name,
+            ignores_subnet=lookup.ignores_subnet,
+            denied=lookup.denied,
+            failure=lookup.failure.as_json() if lookup.failure else None,
+            resolved=max(0.0, now - lookup.resolved) if lookup.resolved else None,
+            attempted=max(0.0, now - lookup.attempted),
+        )
+
+    def lookup(self, location: str, now: float) -> Lookup:
+        """The lookup in a message that was received at `now`."""
+        return Lookup(
+            Host(self.name, self.type),
+            location,
+            self.line,
+            ips=self.ips,
+            ttl=self.ttl,
+            exists=self.exists,
+            canonical_name=self.canonical_name,
+            ignores_subnet=self.ignores_subnet,
+            denied=self.denied,
+            failure=read_reason(self.failure, "") if self.failure else None,
+            resolved=0.0 if self.resolved is None else now - self.resolved,
+            attempted=now - self.attempted,
+        )
+
+
 class Assignments(Message):
     """The tasks that a location should run, and their monitors.
 
@@ -119,6 +196,7 @@ class Assignments(Message):
     tasks: tuple[AssignedCheck, ...]
     reports: tuple[CheckReport, ...] = ()
     reasons: bool = True
+    hosts: tuple[AssignedHost, ...] = Field((), description="what to look up with the location's own resolver")
 
 
 class Reports(Message):
@@ -126,8 +204,12 @@ class Reports(Message):
 
     place: Name
     reports: Annotated[tuple[CheckReport, ...], Field(max_length=MAX_REPORTS)]
+    lookups: Annotated[tuple[LookupReport, ...], Field(max_length=MAX_REPORTS)] = ()
+    serial_offsets: Mapping[DomainName, Annotated[int, Field(ge=0, lt=2**31)]] = Field(
+        default_factory=dict, description="from nodes only: what flattening adds to the serial of each zone"
+    )
 
-    @field_validator("reports", mode="before")
+    @field_validator("reports", "lookups", mode="before")
     @classmethod
     def _count_first(cls, reports: Any) -> Any:
         """Refuses too many reports at once. pydantic would validate all of them before it counts them."""
@@ -146,17 +228,26 @@ def previous_tallies(message: Mapping[str, Any], now: float) -> dict[tuple[Task,
     return tallies
 
 
-def encode_assignments(location: str, assignments: Mapping[Task, Assignment]) -> Assignments:
+def encode_assignments(
+    location: str, assignments: Mapping[Task, Assignment], hosts: Iterable[Host] = ()
+) -> Assignments:
     """The message with the assignments of a location. Equal assignments always give the same message."""
     by_name = {assignment.monitor.name: assignment.monitor for assignment in assignments.values()}
     monitors = tuple(by_name[name] for name in sorted(by_name))
     tasks = tuple(
         AssignedCheck.model_construct(
-            address=task.address, endpoint=assignments[task].endpoint, monitor=task.monitor, port=task.port
+            address=task.address, endpoint=assignments[task].endpoint, monitor=task.monitor, port=task.port, ip=task.ip
         )
         for task in sorted(assignments, key=str)
     )
-    return Assignments.model_construct(place=location, monitors=monitors, tasks=tasks)
+    assigned_hosts = tuple(AssignedHost.model_construct(name=name, type=type_) for name, type_ in sorted(hosts))
+    return Assignments.model_construct(place=location, monitors=monitors, tasks=tasks, hosts=assigned_hosts)
+
+
+def decode_hosts(message: Mapping[str, Any]) -> set[Host]:
+    """The hosts in a message with assignments."""
+    assigned = map(AssignedHost.model_validate, message.get("hosts", ()))
+    return {Host(host.name, host.type) for host in assigned}
 
 
 def decode_assignments(message: Mapping[str, Any]) -> tuple[dict[Task, Assignment], list[str]]:

@@ -5,15 +5,16 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 
-from trunkline.documents.config import Config, differences
+from trunkline.documents.config import Config, differences, with_other_hosts
 from trunkline.documents.failover_time import lasts
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address
-from trunkline.health.address_status import checked_endpoints
+from trunkline.health.address_status import checked_endpoints, endpoint_of
 from trunkline.health.by_line import ByLine, locations_by_line
 from trunkline.health.health_state import ExpectedTask
 from trunkline.health.line_verdicts import LineRules
 from trunkline.health.observation import Task
+from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,17 +26,19 @@ class Assignment:
 
     def request(self, task: Task) -> object:
         """Identifies the request and its endpoint. Tasks with equal requests have the same results."""
-        return self.endpoint, task.port, self.monitor.check_key
+        return self.endpoint, task.ip, task.port, self.monitor.check_key
 
 
-def assignments_of(config: Config, location: str, names: Iterable[str] | None = None) -> dict[Task, Assignment]:
+def assignments_of(
+    config: Config, location: str, names: Iterable[str] | None = None, resolutions: Resolutions = NOTHING_RESOLVED
+) -> dict[Task, Assignment]:
     """The tasks that this location runs: the monitor of each names this location, or no location at all.
 
     With `names`, only the tasks of these addresses.
     """
     assignments = {}
     for address in _addresses(config, names):
-        for task, endpoint in checked_endpoints(address, config).items():
+        for task, endpoint in checked_endpoints(address, config, resolutions).items():
             monitor = config.monitors[task.monitor]
             if runs_at(monitor, location):
                 assignments[task] = Assignment(monitor, endpoint)
@@ -44,7 +47,10 @@ def assignments_of(config: Config, location: str, names: Iterable[str] | None = 
 
 def assignment_of(task: Task, config: Config, location: str) -> Assignment | None:
     """How this location runs a task; None if the task does not exist or only other locations run it."""
-    return assignments_of(config, location, [task.address]).get(task)
+    endpoint = endpoint_of(task, config)
+    if endpoint is None or not runs_at(config.monitors[task.monitor], location):
+        return None
+    return Assignment(config.monitors[task.monitor], endpoint)
 
 
 def runs_at(monitor: Monitor, location: str) -> bool:
@@ -52,7 +58,9 @@ def runs_at(monitor: Monitor, location: str) -> bool:
     return not monitor.places or location in monitor.places
 
 
-def expected_of(config: Config, local_location: str, names: Iterable[str] | None = None) -> dict[Task, ExpectedTask]:
+def expected_of(
+    config: Config, local_location: str, names: Iterable[str] | None = None, resolutions: Resolutions = NOTHING_RESOLVED
+) -> dict[Task, ExpectedTask]:
     """Every task with the locations that run it.
 
     These are the locations that its monitor names. If it names none, they are all locations and `local_location`.
@@ -73,9 +81,9 @@ def expected_of(config: Config, local_location: str, names: Iterable[str] | None
     }
     expected = {}
     for address in _addresses(config, names):
-        for task, endpoint in checked_endpoints(address, config).items():
+        for task, endpoint in checked_endpoints(address, config, resolutions).items():
             common = by_monitor[task.monitor]
-            request = endpoint, task.port, common.request
+            request = endpoint, task.ip, task.port, common.request
             expected[task] = ExpectedTask(
                 common.failure_rate, common.places, common.runs_here, request, common.keeps_tie, common.by_line
             )
@@ -99,7 +107,7 @@ def changed_checks(before: Config, after: Config) -> Collection[str]:
         return ()
     if is_judged_otherwise(before, after):
         return before.addresses.keys() | after.addresses.keys()
-    names: set[str] = set()
+    names = set(with_other_hosts(before, after))
     for kind, name in differences(before, after, (Address.kind, Monitor.kind)):
         if kind == Address.kind:
             names.add(name)

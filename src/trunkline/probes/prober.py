@@ -55,8 +55,9 @@ _DISCARD_PORT = 9
 class Prober(Protocol):
     """Anything that can check a server."""
 
-    async def check(self, monitor: Monitor, endpoint: str, port: int | None) -> Observation:
+    async def check(self, monitor: Monitor, endpoint: str, port: int | None, ip: str = "") -> Observation:
         """Checks once, for at most `monitor.timeout` seconds. `endpoint` is an IP address or a domain name.
+        With `ip`, the check connects to that IP address of the domain name.
 
         If `port` is None, the port of the monitor is used, or the default port of the protocol. Raises CannotProbe if
         this machine is the cause of a failure. All other failures are returned as an Observation.
@@ -74,13 +75,16 @@ class NetworkProber:
         self._references = References([Reference(address, port) for address, port in references])
         self._destinations = destinations
 
-    async def check(self, monitor: Monitor, endpoint: str, port: int | None) -> Observation:
+    async def check(self, monitor: Monitor, endpoint: str, port: int | None, ip: str = "") -> Observation:
         """See Prober.check."""
         actual_port = monitor.port_for(port)
         if actual_port is None and monitor.takes_port:
             raise CannotProbe(Reason("no_port", monitor=monitor.name))
         target = Target(endpoint, actual_port or 0, monitor.ip_version, self._destinations)
-        if target.is_name:
+        if ip:
+            (permitted,) = await target.addresses_of(ip)
+            outcome = await _check_address(monitor, replace(target, chosen=permitted), monitor.timeout)
+        elif target.is_name:
             outcome = await _check_name(monitor, target, monitor.timeout)
         else:
             outcome = await _check_address(monitor, target, monitor.timeout)

@@ -272,7 +272,7 @@ class CheckScheduler:
         if tally.checked and time.time() - tally.checked > lasts(monitor):
             self._remembered.add((task, endpoint))
         try:
-            observation = await self._prober.check(monitor, endpoint, task.port)
+            observation = await self._prober.check(monitor, endpoint, task.port, task.ip)
             checked = time.time()
             latency = observation.latency
             tally = tally.add(observation, rules, checked)

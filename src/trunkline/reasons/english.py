@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from trunkline.reasons.english_alerts import ALERTS
 from trunkline.reasons.english_errors import ERRORS
 from trunkline.reasons.english_file_problems import FILE_PROBLEMS
+from trunkline.reasons.english_hosts import HOSTS
 from trunkline.reasons.english_problems import PROBLEMS
 from trunkline.reasons.english_traffic import TRAFFIC
 from trunkline.reasons.english_xdp import XDP
@@ -16,6 +17,7 @@ TEMPLATES: Mapping[str, str] = {
     **PROBLEMS,
     **FILE_PROBLEMS,
     **ERRORS,
+    **HOSTS,
     **TRAFFIC,
     **XDP,
     **ZONES,

@@ -36,8 +36,8 @@ FILE_PROBLEMS: Mapping[str, str] = {
     "records_elsewhere": "these files have no records of the zone, so it keeps its stored records | check its zone "
     "file too",
     "cname_with_others": "{name} has a CNAME together with {types:, } | keep either the CNAME or the other records",
-    "apex_is_cname": "{name} is the apex of the zone: it has SOA and NS records, so it cannot have a CNAME | write the "
-    "addresses of {target} as A and AAAA records",
+    "apex_is_cname": "{name} is the apex of the zone: it has SOA and NS records, so it cannot have a CNAME | change "
+    "the type to ALIAS, which is answered with the addresses of {target}",
     "several_cnames": "{name} has {count} CNAMEs | keep one",
     "dname_with_ns": "{name} has a DNAME together with NS | keep one: the DNAME of a delegated zone belongs in that "
     "zone (RFC 6672 section 2.3)",

@@ -156,8 +156,10 @@ PROBLEMS: Mapping[str, str] = {
     "the delegation",
     "name_is_cname": "{name} is a CNAME in the zone {zone}, and a CNAME allows no other records | remove that CNAME, "
     "or put a plain {type} record in its place",
-    "cname_at_apex": f"{_APEX} | use type A or AAAA with pools of IP addresses, or a name below the apex",
-    "domain_at_apex": f"a domain name is answered as CNAME; {_APEX} | use IP addresses, or a name below the apex",
+    "cname_at_apex": f"{_APEX} | use type A or AAAA with pools of IP addresses or flattened names, or a name below "
+    "the apex",
+    "domain_at_apex": f"a domain name is answered as CNAME; {_APEX} | set `flatten: true` on the address and put it in "
+    "an IPv4 or IPv6 pool, or use a name below the apex",
     "points_to_itself": "{target} is the access domain itself | name a server that does not depend on this access "
     "domain",
     "leads_back": "{target} leads back to {name} | name a server that does not depend on this access domain",

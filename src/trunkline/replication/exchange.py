@@ -142,7 +142,7 @@ class Exchange:
         if restarted:
             self._queue.put(current_reports(self._node))
         await self._queue.due.wait()
-        for reports in self._queue.take(self._node.applied):
+        for reports in self._queue.take(self._node.applied, self._node.place):
             await self._other.report(reports)
         await asyncio.sleep(REPORT_INTERVAL)
 

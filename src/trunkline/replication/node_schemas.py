@@ -11,6 +11,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import SECTION_OF
 from trunkline.documents.node_documents import NodeSchema
+from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Problem
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
@@ -117,9 +118,11 @@ class NodeSchemas:
     def _newly_unreadable(self, document: Document, gap: SchemaGap) -> Iterator[Unreadable]:
         """The unreadable parts of an object, except those that its stored version has too: refusing them now would
         help no node."""
+        stored = self._node.config.documents.get((document.kind, document.key))
+        if gap.lacks_aliases and (field := _alias_field(document)) and not _alias_field(stored):
+            yield Unreadable(f"{field}.type", '"ALIAS"')
         if not gap.concerns(document.kind):
             return
-        stored = self._node.config.documents.get((document.kind, document.key))
         for part in _unreadable_parts(document, gap):
             if stored is None or part not in _unreadable_parts(stored, gap):
                 yield part
@@ -138,6 +141,12 @@ class NodeSchemas:
         if name in self._versions:
             return Reason("node_with_version", name=name, version=self._versions[name])
         return Reason("node_without_contact", name=name)
+
+
+def _alias_field(document: Document | None) -> str:
+    """The path of an ALIAS record in a zone; empty for a zone without any, and for other objects."""
+    aliases = document.aliases.values() if isinstance(document, Zone) else ()
+    return min((alias.field for alias in aliases), default="")
 
 
 def _unreadable_parts(document: Document, gap: SchemaGap) -> list[Unreadable]:

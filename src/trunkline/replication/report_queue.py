@@ -5,15 +5,18 @@ from __future__ import annotations
 import asyncio
 import time
 from collections import defaultdict
-from collections.abc import Collection, Container
+from collections.abc import Collection, Container, Mapping
 from dataclasses import replace
 
 from trunkline.documents.config import Config
 from trunkline.documents.failover_time import lasts
-from trunkline.health.address_status import checked_endpoints
+from trunkline.documents.host import Host
+from trunkline.health.address_status import endpoint_of
+from trunkline.health.lookup import Lookup, SerialOffset
 from trunkline.health.observation import Report, Task
+from trunkline.node.health_checks import News
 from trunkline.node.node import Node
-from trunkline.probes.agent_protocol import MAX_REPORTS, CheckReport, Reports
+from trunkline.probes.agent_protocol import MAX_REPORTS, CheckReport, LookupReport, Reports
 from trunkline.results.checks import TaskState
 
 
@@ -28,14 +31,21 @@ class ReportQueue:
         self._only = only
         self._excluded = excluded
         self._reports: dict[tuple[str, Task], Report] = {}
+        self._lookups: dict[tuple[str, Host, str], Lookup] = {}
+        self._serial_offsets: dict[str, int] = {}
 
-    def put(self, reports: Collection[Report]) -> None:
-        """Adds reports. Each replaces an earlier report of the same location and task."""
-        for report in reports:
-            has_news = report.unable or report.state is not TaskState.NO_DATA
-            if has_news and self._is_wanted(report.place):
-                self._reports[report.place, report.task] = report
-        if self._reports:
+    def put(self, news: Collection[News]) -> None:
+        """Adds reports, lookups and offsets of serials. Each replaces an earlier one about the same thing."""
+        for item in news:
+            match item:
+                case Report() if item.unable or item.state is not TaskState.NO_DATA:
+                    if self._is_wanted(item.place):
+                        self._reports[item.place, item.task] = item
+                case Lookup() if self._is_wanted(item.location):
+                    self._lookups[item.location, item.host, item.line] = item
+                case SerialOffset():
+                    self._serial_offsets[item.zone] = item.offset
+        if self._reports or self._lookups or self._serial_offsets:
             self.due.set()
 
     def _is_wanted(self, location: str) -> bool:
@@ -43,26 +53,49 @@ class ReportQueue:
             return location not in self._excluded
         return location in self._only
 
-    def take(self, config: Config) -> tuple[Reports, ...]:
-        """Removes and returns all reports, as one message for each location."""
+    def take(self, config: Config, sender: str = "") -> tuple[Reports, ...]:
+        """Removes and returns everything, as one message for each location. The offsets of serials are in the message
+        of the `sender`, which is this node."""
         now = time.time()
+        reports = self._take_reports(config, now)
+        lookups = self._take_lookups(now)
+        offsets = {sender: self._serial_offsets} if self._serial_offsets else {}
+        self._serial_offsets = {}
+        self.due.clear()
+        return tuple(
+            Reports(
+                place=location,
+                reports=tuple(reports.get(location, ())),
+                lookups=tuple(lookups.get(location, ())[:MAX_REPORTS]),
+                serial_offsets=offsets.get(location, {}),
+            )
+            for location in {**reports, **lookups, **offsets}
+        )
+
+    def _take_lookups(self, now: float) -> Mapping[str, list[LookupReport]]:
+        by_location: dict[str, list[LookupReport]] = defaultdict(list)
+        for lookup in self._lookups.values():
+            by_location[lookup.location].append(LookupReport.of(lookup, now))
+        self._lookups.clear()
+        return by_location
+
+    def _take_reports(self, config: Config, now: float) -> Mapping[str, list[CheckReport]]:
         by_location: dict[str, list[CheckReport]] = defaultdict(list)
         for (location, task), report in self._reports.items():
-            address = config.addresses.get(task.address)
-            endpoint = checked_endpoints(address, config).get(task) if address else None
+            endpoint = endpoint_of(task, config)
             expires = _expiry_at_others(report, config)
             counts = expires > now or _may_still_decide(report, config, now)
             if endpoint and counts and len(by_location[location]) < MAX_REPORTS:
                 sent = replace(report, expires=expires)
                 by_location[location].append(CheckReport.of(sent, endpoint, now, with_reason=True))
         self._reports.clear()
-        self.due.clear()
-        return tuple(Reports(place=location, reports=tuple(sent)) for location, sent in by_location.items() if sent)
+        return by_location
 
 
-def current_reports(node: Node) -> list[Report]:
-    """All reports that a node has, from all locations."""
-    return [report for reports in node.health.reports.values() for report in reports.values()]
+def current_reports(node: Node) -> list[News]:
+    """All reports and lookups that a node has, from all locations."""
+    reports = [report for by_location in node.health.reports.values() for report in by_location.values()]
+    return [*reports, *node.hosts.news()]
 
 
 def _may_still_decide(report: Report, config: Config, now: float) -> bool:

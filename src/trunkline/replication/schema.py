@@ -34,7 +34,10 @@ Rules = Mapping[str, Sequence[Constraints]]
 DIFFS = "diffs"
 """The feature of nodes that accept a change of a large object as a diff."""
 
-FEATURES = (DIFFS,)
+ALIAS_RECORDS = "alias_records"
+"""The feature of nodes that know the record type ALIAS. The type of a record is free text, so no rule shows this."""
+
+FEATURES = (DIFFS, ALIAS_RECORDS)
 """What this release understands in messages between nodes, but some earlier releases do not."""
 
 OLDEST_VERSION = "0.1.0"
@@ -104,6 +107,7 @@ class SchemaGap:
     def __init__(self, newer: Schema, older: Schema) -> None:
         self._newer = newer.rules
         self._older = older.rules
+        self.lacks_aliases = ALIAS_RECORDS in newer.features and ALIAS_RECORDS not in older.features
         self._paths_by_kind: dict[str, list[str]] = {}
         for path, alternatives in newer.rules.items():
             parent, _, _ = path.rpartition("/")

@@ -8,13 +8,15 @@ from enum import StrEnum
 
 @dataclass(frozen=True)
 class CheckedTask:
-    """The last results of one health check at one location, the oldest first."""
+    """The last results of one health check at one location, the oldest first. `ip` is the checked IP address of a
+    flattened address."""
 
     address: str
     monitor: str
     port: int | None
     place: str
     checks: tuple[Check, ...]
+    ip: str | None = None
 
 
 @dataclass(frozen=True)

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 
 from trunkline.reasons.reason import Reason
 from trunkline.results.answers import AnswerChange
+from trunkline.results.hosts import ResolvedHost
 from trunkline.results.traffic import Loads
 
 
@@ -38,6 +39,9 @@ class Explanation:
 
     `drain_or_disable` says which pools the client gets while its own pool is drained, and while that pool is disabled.
     It is empty if both have the same result.
+
+    `hosts` has the lookups behind the flattened addresses or the ALIAS record in the answer. Lookups have no history,
+    so for a time in the past it is empty, and `answer` has the host names.
     """
 
     name: str
@@ -61,6 +65,7 @@ class Explanation:
     at: float | None = None
     drain_or_disable: str = ""
     drain_or_disable_reason: Reason | None = None
+    hosts: tuple[ResolvedHost, ...] = ()
 
 
 @dataclass(frozen=True)

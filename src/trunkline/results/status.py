@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from trunkline.reasons.reason import Reason
+from trunkline.results.hosts import ResolvedHost
 
 
 @dataclass(frozen=True)
@@ -141,6 +142,8 @@ class AddressStatus:
     default.
 
     `unchecked` says that no location runs one of its checks now, so its health is the last that is known.
+
+    `hosts` has the IP addresses of a flattened address for each type and line. It is empty for other addresses.
     """
 
     name: str
@@ -156,6 +159,7 @@ class AddressStatus:
     referrers: DirectReferrers = NO_REFERRERS
     lines: tuple[LineHealth, ...] = ()
     unchecked: bool = False
+    hosts: tuple[ResolvedHost, ...] = ()
 
 
 @dataclass(frozen=True)

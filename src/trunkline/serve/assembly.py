@@ -15,6 +15,7 @@ from trunkline.engine import Engine
 from trunkline.line_tables.tables import LineTables
 from trunkline.node.node import Node
 from trunkline.node.state_file import is_backup
+from trunkline.probes.host_query import HostResolver
 from trunkline.probes.prober import NetworkProber
 from trunkline.replication.mesh import Mesh
 from trunkline.replication.replica_set import ReplicaSet
@@ -100,6 +101,8 @@ def _create_node(settings: Settings, engine: Engine, *, takes_over: bool, answer
         answering=answering,
         is_restored=is_alone and is_backup(settings.state / STORE),
         send_alert=sender(settings.destinations),
+        resolve=HostResolver(settings.resolvers).resolve,
+        destinations=settings.destinations,
     )
 
 

@@ -30,6 +30,8 @@ FOLLOW_TOKEN = "TRUNKLINE_FOLLOW_TOKEN"
 
 MAX_PORT = 65535
 
+DNS_PORT = 53
+
 AUTO = "auto"
 """As an address for DNS: all addresses, or, if the port is in use on some of them, each of the others."""
 
@@ -65,11 +67,21 @@ References = Annotated[
     ),
 ]
 
+Resolvers = Annotated[
+    list[str] | None,
+    typer.Option(
+        metavar="ADDRESS",
+        envvar="TRUNKLINE_RESOLVER",
+        help="ADDRESS or ADDRESS:PORT of a recursive resolver for flattened host names and ALIAS records; repeatable; "
+        "default: those in /etc/resolv.conf.",
+    ),
+]
+
 Denied = Annotated[
     list[str] | None,
     typer.Option(
         metavar="NETWORK",
-        help="Deny health checks, alerts and zone transfers a destination: a network such as 10.0.0.0/8, "
+        help="Deny health checks, alerts, zone transfers and flattening a destination: a network such as 10.0.0.0/8, "
         "private or loopback; repeatable. Always denied: link-local addresses and metadata services of clouds.",
     ),
 ]
@@ -174,6 +186,11 @@ def read_http(text: str) -> tuple[str, int] | Path:
 def read_references(texts: list[str] | None) -> tuple[tuple[str, int | None], ...]:
     """The addresses of --reference, with their ports if they have one."""
     return tuple(map(_reference, texts or ()))
+
+
+def read_resolvers(texts: list[str] | None) -> tuple[tuple[str, int], ...]:
+    """The addresses and ports of --resolver."""
+    return tuple((address, port or DNS_PORT) for address, port in read_references(texts))
 
 
 def _reference(text: str) -> tuple[str, int | None]:

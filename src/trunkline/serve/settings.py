@@ -86,6 +86,7 @@ class Settings:
         ] = None,
         checks_at_once: options.ChecksAtOnce = 512,
         reference: options.References = None,
+        resolver: options.Resolvers = None,
         deny_destination: options.Denied = None,
         allow_destination: options.Allowed = None,
         transfer_source: Annotated[
@@ -165,6 +166,7 @@ class Settings:
         self.dns_xdp = options.read_xdp(dns_xdp)
         self.identity = options.read_identity(user, group)
         self.references = options.read_references(reference)
+        self.resolvers = options.read_resolvers(resolver)
         self.destinations = options.read_destinations(allow_destination, deny_destination)
         self.tls = options.read_tls(tls_cert, tls_key, tls_client_ca)
         self.console_tls = options.console_tls(self.tls, https, self.console)

@@ -1,4 +1,5 @@
-"""Compiles documents and health into a snapshot for the engine. The same input always gives the same snapshot.
+"""Compiles documents, health and the resolutions of flattened hosts into a snapshot for the engine. The same input
+always gives the same snapshot.
 
 A snapshot has the records of the zones, and all answers of each access domain (a name whose answers depend on health
 and on the client's lines). The line table sorts all IP addresses into classes with the same lines. A view is the lines
@@ -7,7 +8,7 @@ of a class, reduced to the lines that an access domain uses. A plan has the answ
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cached_property, lru_cache, partial
 from typing import NamedTuple
@@ -19,23 +20,28 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.copy_on_write import with_changes
 from trunkline.documents.dns_name import text_to_wire
 from trunkline.documents.field_problem import internal_error
+from trunkline.documents.host import Host
 from trunkline.documents.large_sort import sorted_in_steps
 from trunkline.documents.node_documents import LineOrder
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.serial import copied_revisions, have_same_zones, published_serial
 from trunkline.documents.zones.zone import Zone
 from trunkline.health.availability import Availability
+from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
+from trunkline.lines.clients import clients_on
 from trunkline.lines.coverage import Coverage, coverage
 from trunkline.lines.table import LineTable
 from trunkline.reasons.reason import Reason
 from trunkline.snapshot.answers import answer_of
+from trunkline.snapshot.flattened import changed_aliases, flattened_answers, keys_with_hosts
 from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity, limits_of, request_kinds, server_options_of
 from trunkline.snapshot.snapshot import Answer, Plan, Snapshot, Steered, SteeredKey, ZoneRecords
-from trunkline.snapshot.views import Grouping, View, Views
+from trunkline.snapshot.views import Grouping, View, Views, view_of
 from trunkline.snapshot.zone import compile_zone, with_serial
 from trunkline.steering.choice import Choice, Draw
 from trunkline.steering.choose import active_member, choose_for_each, configured_lines, ranking_of, split_lines
 from trunkline.steering.client_groups import LineUse, LocationLines, depends_on_locations, location_lines
+from trunkline.steering.flatten import Hosts, alias_choice, flattened_addresses, lines_of_ips
 from trunkline.steering.sticky import is_sticky
 
 MAX_TRANSIENT_VIEWS = 256
@@ -64,6 +70,8 @@ class Compiled:
     copied: Mapping[str, int] = field(default_factory=dict)
     """See `copied_revisions`."""
     failures: Mapping[Key, Reason] = field(default_factory=dict)
+    resolutions: Resolutions = NOTHING_RESOLVED
+    """The IP addresses that the snapshot has in place of the host names in `choices`."""
 
 
 class CompiledZone(NamedTuple):
@@ -107,20 +115,27 @@ class Compiler:
         """Compiles these access domains, and keeps the others.
 
         `keys` must contain every access domain that was changed or removed since `before`, or whose pools or addresses
-        changed. If `before` was compiled for another line table, `keys` must contain all access domains.
+        changed. If `before` was compiled for another line table, `keys` must contain all access domains. Changes
+        of resolutions and of ALIAS records are found here.
         """
         failures: dict[Key, Reason] = {}
+        resolutions = availability.resolutions
+        if flattened_keys := self._changed_by_flattening(before, config, resolutions):
+            keys = {*keys, *flattened_keys}
         choices, steered, removed = self._steer(before, config, availability, keys, failures)
-        same_zones = have_same_zones(before.config, config)
+        offsets = resolutions.serial_offsets
+        same_zones = have_same_zones(before.config, config) and offsets == before.resolutions.serial_offsets
         copied_before = before.copied if config.is_derived_from(before.config) else {}
         copied = before.copied if same_zones else copied_revisions(config, keys, copied_before)
-        zones = before.snapshot.zones if same_zones else self._compile_zones(config, copied, failures)
+        zones = before.snapshot.zones if same_zones else self._compile_zones(config, copied, offsets, failures)
         for (kind, key), reason in before.failures.items():
             is_recompiled = not same_zones if kind == Zone.kind else key in keys
             if not is_recompiled:
                 failures[kind, key] = reason
         requests = before.snapshot.server_options.requests if same_zones else request_kinds(config.zones)
-        gone = {name for name in map(steered_key, removed) if name in before.snapshot.steered}
+        aliases = self._steer_aliases(config, availability, choices, removed)
+        steered |= aliases
+        gone = {name for name in map(steered_key, removed) if name in before.snapshot.steered and name not in aliases}
         snapshot = Snapshot(
             self.table.client_classes,
             zones,
@@ -132,7 +147,36 @@ class Compiler:
         count = before.count + sum(map(len, choices.values()))
         count -= sum(len(before.choices.get(key, ())) for key in (*choices, *removed))
         all_choices = with_changes(before.choices, choices, removed)
-        return Compiled(config, snapshot, all_choices, count, copied, failures)
+        return Compiled(config, snapshot, all_choices, count, copied, failures, resolutions)
+
+    def _changed_by_flattening(self, before: Compiled, config: Config, resolutions: Resolutions) -> set[str]:
+        """The keys of the access domains and ALIAS records whose hosts have changed, or resolve differently."""
+        keys = changed_aliases(before.config, config)
+        if before.snapshot.client_classes is not self.table.client_classes:
+            keys.update(config.aliases)
+        return keys | keys_with_hosts(resolutions.changed_since(before.resolutions), config)
+
+    def _steer_aliases(
+        self, config: Config, availability: Availability, choices: Mapping[str, Choices], removed: Iterable[str]
+    ) -> dict[SteeredKey, Steered]:
+        """The snapshot entries of the ALIAS records among these keys, where no access domain answers in their place."""
+        if not config.aliases:
+            return {}
+        without_answer = [*removed, *(key for key in choices if not choices[key])]
+        aliases = {steered_key(key): config.aliases[key] for key in without_answer if key in config.aliases}
+        entries = {}
+        served_by_host: dict[Host, Served] = {}
+        for name, alias in aliases.items():
+            if alias.host not in served_by_host:
+                choices_for_all: Choices = {(): alias_choice(alias)}
+                hosts = {"": alias.host}
+                grouping = self._grouping(LineUse())
+                served_by_host[alias.host] = self._flattened(
+                    choices_for_all, frozenset(), hosts, grouping, availability
+                )
+            served = served_by_host[alias.host]
+            entries[name] = Steered(*name, alias.ttl, served.plan, served.answers)
+        return entries
 
     def _steer(
         self,
@@ -212,6 +256,10 @@ class Compiler:
         """For each line that is the best match of some client: the address of such a client."""
         return self.table.representatives()
 
+    def clients_on(self, lines: Iterable[str]) -> dict[str, str]:
+        """The address of a typical client for each of these lines that has any."""
+        return clients_on(lines, self.table, self.representatives.values())
+
     @cached_property
     def coverage(self) -> Coverage:
         """How much address space each line covers."""
@@ -236,11 +284,24 @@ class Compiler:
         choices = choose_for_each(domain, views.distinct, config, availability, earlier)
         if not choices:
             return _same_for_all(views, grouping, Draw.ALL)
-        served = _served(views, grouping, choices, domain)
+        if config.flattened and (hosts := dict(flattened_addresses(domain, config))):
+            served = self._flattened(choices, lines, hosts, grouping, availability)
+        else:
+            served = _served(views, grouping, choices, domain)
         return _by_network(served) if is_sticky(domain, config) else served
 
+    def _flattened(
+        self, choices: Choices, lines: frozenset[str], hosts: Hosts, grouping: Grouping, availability: Availability
+    ) -> Served:
+        """The answers for choices that depend on `lines`. The IP addresses of the hosts may depend on further lines."""
+        views = self._transient_views(lines | lines_of_ips(hosts, availability))
+        answer_of_view, answers = flattened_answers(
+            views, lambda view: choices[view_of(view, lines)], hosts, availability
+        )
+        return Served(choices, views.plan(answer_of_view, grouping), answers)
+
     def _compile_zones(
-        self, config: Config, copied: Mapping[str, int], failures: dict[Key, Reason]
+        self, config: Config, copied: Mapping[str, int], offsets: Mapping[str, int], failures: dict[Key, Reason]
     ) -> dict[bytes, ZoneRecords]:
         """Adds zones with internal errors to `failures`. Their former records stay, if there are any."""
         former = self._zones
@@ -249,18 +310,18 @@ class Compiler:
             if zone.awaits_transfer:
                 continue
             try:
-                self._zones[name] = self._compile_zone(zone, config, copied.get(name, 0), former.get(name))
+                serial = published_serial(config, zone, copied.get(name, 0), offsets.get(name, 0))
+                self._zones[name] = self._compile_zone(zone, config, serial, former.get(name))
             except Exception as error:
                 failures[zone.kind, name] = internal_error(error)
                 if name in former:
                     self._zones[name] = former[name]
         return {zone.records.origin: zone.records for zone in self._zones.values()}
 
-    def _compile_zone(self, zone: Zone, config: Config, copied: int, known: CompiledZone | None) -> CompiledZone:
+    def _compile_zone(self, zone: Zone, config: Config, serial: int, known: CompiledZone | None) -> CompiledZone:
         """The zone's records, with everything that they depend on. Documents are immutable, so the same objects with
-        the same serial give the same records. `copied` is the revision of its copies at other name servers, if any."""
+        the same serial give the same records."""
         keys = config.zone_keys.get(zone.name) if zone.dnssec else None
-        serial = published_serial(config, zone, copied)
         if known is None or known.keys is not keys:
             records = compile_zone(zone, serial, keys)
         elif known.document is not zone:

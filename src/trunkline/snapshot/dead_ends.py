@@ -14,6 +14,7 @@ from dns.rdatatype import RdataType
 from trunkline.documents.access_domain import ANSWERS_WITH
 from trunkline.documents.dns_name import parse_name, to_text, with_parents
 from trunkline.documents.endpoint import endpoint_type
+from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.targets import Target, Targets
 from trunkline.documents.zones.wildcard_gaps import existing_name
 from trunkline.health.availability import Availability, domain_status
@@ -158,7 +159,7 @@ def _step(compiled: Compiled, type_: str, name: str) -> Step:
         next_endpoints = {endpoint for choice in steered for endpoint in choice.endpoints}
     elif RdataType.CNAME in records:
         next_endpoints = {to_text(rdata.target) for rdata in records[RdataType.CNAME].rdatas}  # type: ignore[attr-defined]
-    elif any(RdataType[address_type] in records for address_type in types):
+    elif any(RdataType[address_type] in records for address_type in types) or ALIAS in records:
         return None
     elif aliases := _aliases_of_addresses(owner, compiled):
         next_endpoints = aliases

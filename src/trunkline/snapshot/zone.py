@@ -12,6 +12,7 @@ from dns.rdatatype import RdataType
 
 from trunkline.documents.copy_on_write import with_changes
 from trunkline.documents.dns_name import to_wire
+from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.dnssec_records import asks_for_removal, replaced_types
 from trunkline.documents.zones.keys import SigningKey, ZoneKeys
 from trunkline.documents.zones.records import Contents, ParsedRecordSet
@@ -54,7 +55,8 @@ def compile_zone(
 
 
 def _record_sets(types: Mapping[RdataType, ParsedRecordSet]) -> tuple[RecordSet, ...]:
-    return tuple(_record_set(type_, parsed) for type_, parsed in sorted(types.items()))
+    """The record sets of a name. An ALIAS record is left out: the engine gets it as steered answers for A and AAAA."""
+    return tuple(_record_set(type_, parsed) for type_, parsed in sorted(types.items()) if type_ != ALIAS)
 
 
 def with_serial(records: ZoneRecords, serial: int) -> ZoneRecords:

@@ -1,7 +1,8 @@
 """The copy of a zone for other name servers, which know neither lines nor health.
 
 For an access domain it has the answer of clients on the line `default` while all addresses are up. So it depends on
-documents only, and the same serial always means the same records.
+documents only, and the same serial always means the same records. Only the IP addresses of flattened hosts are not in
+the documents: the serial has an offset that grows when they change.
 """
 
 from __future__ import annotations
@@ -22,12 +23,14 @@ from trunkline.documents.pool import Override
 from trunkline.documents.zones.zone import Zone
 from trunkline.health.address_status import address_status
 from trunkline.health.availability import Availability, pool_status
+from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.snapshot.answers import endpoint_to_wire
 from trunkline.snapshot.snapshot import RecordSet, ZoneRecords
 from trunkline.snapshot.zone import SERIAL
 from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw
 from trunkline.steering.choose import choose, configured_lines
+from trunkline.steering.flatten import alias_choice, flatten, flattened_addresses
 
 QUESTION_OFFSET = 12
 """The offset of the zone's name in every message of a transfer. Names in the zone end with a pointer to it."""
@@ -56,10 +59,13 @@ class ZoneCopy:
     serial: int
 
 
-def copy_zone(zone: Zone, served: ZoneRecords, config: Config) -> ZoneCopy:
+def copy_zone(zone: Zone, served: ZoneRecords, config: Config, resolutions: Resolutions = NOTHING_RESOLVED) -> ZoneCopy:
     """The copy of a zone. `served` has the records that the engine answers with."""
     names = {name: {record_set.type: record_set for record_set in sets} for name, sets in served.names.items()}
-    for name, record_set in _access_domain_records(zone, config):
+    for name, record_set in (
+        *_alias_records(zone, config, resolutions),
+        *_access_domain_records(zone, config, resolutions),
+    ):
         if record_set.type != RdataType.CNAME:
             names.setdefault(name, {})[record_set.type] = record_set
         elif name != served.origin:  # the apex can have no CNAME
@@ -82,7 +88,18 @@ def _wire_records(name: bytes, record_set: RecordSet, zone: ZoneRecords) -> Iter
         yield owner + struct.pack("!HHIH", record_set.type, _CLASS_IN, record_set.ttl, len(rdata)) + rdata
 
 
-def _access_domain_records(zone: Zone, config: Config) -> Iterator[tuple[bytes, RecordSet]]:
+def _alias_records(zone: Zone, config: Config, resolutions: Resolutions) -> Iterator[tuple[bytes, RecordSet]]:
+    """The A and AAAA records for the ALIAS records of the zone."""
+    availability = Availability(resolutions=resolutions)
+    for key, alias in zone.aliases.items():
+        name, _, _ = key.rpartition("/")
+        choice = flatten(alias_choice(alias), {"": alias.host}, (DEFAULT,), availability)
+        if config.aliases.get(key) == alias and choice.pools:
+            rdatas = tuple(map(endpoint_to_wire, choice.endpoints))
+            yield text_to_wire(name), RecordSet(int(RdataType[alias.host.type]), choice.answered_ttl(alias.ttl), rdatas)
+
+
+def _access_domain_records(zone: Zone, config: Config, resolutions: Resolutions) -> Iterator[tuple[bytes, RecordSet]]:
     """The record sets of all access domains in the zone. CNAME sets come last, because they replace all other records
     of their name. If both A and AAAA give a CNAME for a name, the CNAME for A comes last."""
     domains = [domain for domain in config.access_domains.values() if domain.enabled and _is_in(domain, zone, config)]
@@ -95,6 +112,8 @@ def _access_domain_records(zone: Zone, config: Config) -> Iterator[tuple[bytes, 
         if domain.settings not in by_settings:
             lines = (DEFAULT,) if DEFAULT in configured_lines(domain, stateless) else ()
             choice = choose(domain, lines, stateless, availability)
+            if choice and (hosts := dict(flattened_addresses(domain, stateless))):
+                choice = flatten(choice, hosts, (DEFAULT,), Availability(resolutions=resolutions))
             by_settings[domain.settings] = _record_set(domain, choice) if choice else None
         record_set = by_settings[domain.settings]
         if record_set and record_set.type == RdataType.CNAME:

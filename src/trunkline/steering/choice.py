@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from trunkline.documents.endpoint import endpoint_type
+from trunkline.documents.pool import Address
 from trunkline.policies.policy import Draw as Draw
 from trunkline.reasons.reason import Reason, several, steps
 
@@ -31,6 +32,9 @@ Down = tuple[tuple[str, Reason], ...]
 ZONE_RECORDS = "zone_records"
 """The rule for names without an access domain that answers (Q9 in docs/steering.md)."""
 
+ALIAS_RECORD = "alias_record"
+"""The rule for names that an ALIAS record answers for."""
+
 WITHOUT_RECORDS: Mapping[Draw, tuple[str]] = {Draw.FAIL: ("SERVFAIL",), Draw.EMPTY: ("NODATA",)}
 """The draws that give no records, with what is shown as their answer."""
 
@@ -38,13 +42,20 @@ WITHOUT_RECORDS: Mapping[Draw, tuple[str]] = {Draw.FAIL: ("SERVFAIL",), Draw.EMP
 class ChosenAddress(NamedTuple):
     """A chosen address with its weight. `name` is empty for a record from `all_down_records`.
 
-    `records` are the distinct IP addresses that stand for `endpoint` if it is a flattened name.
+    `records` are the distinct IP addresses that stand for `endpoint` if it `is_flattened`. They are empty until
+    `steering.flatten` has filled them in for a line.
     """
 
     name: str
     endpoint: str
     weight: int
     records: tuple[str, ...] = ()
+    is_flattened: bool = False
+
+    @classmethod
+    def of(cls, address: Address, weight: int) -> ChosenAddress:
+        """A configured address with its weight in a pool."""
+        return cls(address.name, address.endpoint, weight, (), address.flatten)
 
     @property
     def answered(self) -> tuple[str, ...]:
@@ -127,6 +138,8 @@ class Choice:
     @property
     def is_alias(self) -> bool:
         """Whether every query gets a CNAME. The CNAME then also answers queries for types that the name lacks."""
+        if any(address.is_flattened for pool in self.pools for address in pool.addresses):
+            return False
         return bool(self.endpoints) and all(endpoint_type(endpoint) == "domain" for endpoint in self.endpoints)
 
     @property

@@ -76,7 +76,7 @@ def deciding_lines(domain: AccessDomain, config: Config, availability: Availabil
 def split_lines(domain: AccessDomain, config: Config, availability: Availability) -> set[str]:
     """The lines on which an address of this access domain has a separate status, because it is up only for some."""
     lines: set[str] = set()
-    for status in _statuses_by_line(domain, config, availability):
+    for status in _statuses_by_line(domain, config, _for_type(domain, config, availability)):
         if status.is_split:
             for code, _ in status.lines:
                 lines.update(lines_in(code))
@@ -103,6 +103,7 @@ def choose_for_each(
 
     `earlier` are choices for the same configuration. With health by line, they are kept where health has not changed.
     """
+    availability = _for_type(domain, config, availability)
     members = pool_members(domain, config, availability.pools)
     if not members:
         return {}
@@ -119,6 +120,7 @@ def seen_by(lines: Lines, domain: AccessDomain, config: Config, availability: Av
     If no pool is available for the client, the pools that are available for other lines count. The fault may be with
     the locations on the client's lines, not with the servers.
     """
+    availability = _for_type(domain, config, availability)
     return _seen_on_own_lines(lines, domain, config, availability) or availability.anywhere
 
 
@@ -210,6 +212,11 @@ def why_not(
     if first:
         return Reason("others_active", names=chosen)
     return Reason("comes_after", names=chosen, serial=share.serial)
+
+
+def _for_type(domain: AccessDomain, config: Config, availability: Availability) -> Availability:
+    """The availability for the record type of an access domain. A flattened address can be up for one type only."""
+    return availability.of_type(domain.type) if config.flattened else availability
 
 
 def _statuses(domain: AccessDomain, config: Config, availability: Availability) -> dict[str, Status]:
@@ -361,7 +368,7 @@ def _chosen_pool(pool: Member, picked: Picked, config: Config) -> ChosenPool:
     """A pool with the addresses that its policy has picked."""
     addresses = []
     for member in picked.members:
-        addresses.append(ChosenAddress(member.name, config.addresses[member.name].endpoint, member.weight))
+        addresses.append(ChosenAddress.of(config.addresses[member.name], member.weight))
     return ChosenPool(pool.name, pool.weight, picked.draw, tuple(addresses), picked.steps, picked.served, picked.rule)
 
 

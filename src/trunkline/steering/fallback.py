@@ -72,7 +72,7 @@ def _all_addresses(pool: Member, config: Config) -> ChosenPool:
     refs = sorted(config.pools[pool.name].addresses, key=lambda ref: (ref.serial, ref.address))
     enabled = [ref for ref in refs if config.addresses[ref.address].enabled]
     serving = [ref for ref in enabled if _may_serve(ref.address, config)] or enabled
-    addresses = tuple(ChosenAddress(ref.address, config.addresses[ref.address].endpoint, ref.weight) for ref in serving)
+    addresses = tuple(ChosenAddress.of(config.addresses[ref.address], ref.weight) for ref in serving)
     step = Reason("all_addresses" if len(serving) == len(enabled) else "all_addresses_but_forced")
     return ChosenPool(pool.name, pool.weight, Draw.ROTATE, addresses, (step,))
 

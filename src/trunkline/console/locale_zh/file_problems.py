@@ -26,7 +26,7 @@ FILE_PROBLEMS = {
     "odd_character": "第 {position} 个字符是 {character}（{title}）[，位于 {before} 之后]：读取此文本的程序会将其视为其他字符 | 请删除，或输入普通字符",
     "records_elsewhere": "这些文件中没有该区域的记录，因此保留现有记录 | 请同时检查其区域文件",
     "cname_with_others": "{name} 同时有 CNAME 和 {types:、} 记录 | CNAME 不能与其他记录并存，请只保留其一",
-    "apex_is_cname": "{name} 是区域的根域名，已有 SOA 和 NS 记录，不能有 CNAME | 请将 {target} 的地址写成 A 和 AAAA 记录",
+    "apex_is_cname": "{name} 是区域的根域名，已有 SOA 和 NS 记录，不能有 CNAME | 请将类型改为 ALIAS，以 {target} 的地址应答",
     "several_cnames": "{name} 有 {count} 条 CNAME 记录 | 请只保留一条",
     "dname_with_ns": "{name} 同时有 DNAME 和 NS 记录 | 请只保留其一：已委派区域的 DNAME 应写在该区域中（RFC 6672 第 2.3 节）",
     "several_dnames": "{name} 有 {count} 条 DNAME 记录 | 请只保留一条",

@@ -132,8 +132,8 @@ PROBLEMS = {
     "cname_with_access_domain": "{name} 也是类型为 {type} 的接入域名，CNAME 不能与其他记录并存 | 请保留其一；类型 A 和 AAAA 也可以返回域名",
     "name_delegated": "{name} 已被委派：{cut} 在区域 {zone} 中有 NS 记录 | 请将 {cut} 建为区域，或删除该委派",
     "name_is_cname": "{name} 在区域 {zone} 中是 CNAME，不能与其他记录并存 | 请删除该 CNAME，或改为普通的 {type} 记录",
-    "cname_at_apex": f"{_APEX} | 请使用类型 A 或 AAAA 的地址池，或使用下级域名",
-    "domain_at_apex": f"域名以 CNAME 应答；{_APEX} | 请使用 IP 地址，或使用下级域名",
+    "cname_at_apex": f"{_APEX} | 请使用类型 A 或 AAAA，配合 IP 地址或展平域名的地址池，或使用下级域名",
+    "domain_at_apex": f"域名以 CNAME 应答；{_APEX} | 请在地址上设置 `flatten: true` 并将其放入 IPv4 或 IPv6 地址池，或使用下级域名",
     "points_to_itself": "{target} 就是该接入域名 | 请填写不依赖该接入域名的服务器",
     "leads_back": "{target} 又指回 {name} | 请填写不依赖该接入域名的服务器",
     # Limits

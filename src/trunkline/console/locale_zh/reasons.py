@@ -3,6 +3,7 @@
 from trunkline.console.locale_zh.alerts import ALERT_REASONS
 from trunkline.console.locale_zh.errors import ERRORS
 from trunkline.console.locale_zh.file_problems import FILE_PROBLEMS
+from trunkline.console.locale_zh.hosts import HOST_REASONS
 from trunkline.console.locale_zh.problems import PROBLEMS
 from trunkline.console.locale_zh.traffic import TRAFFIC_REASONS
 from trunkline.console.locale_zh.xdp import XDP_REASONS
@@ -52,6 +53,7 @@ REASONS = {
     **PROBLEMS,
     **FILE_PROBLEMS,
     **ERRORS,
+    **HOST_REASONS,
     **TRAFFIC_REASONS,
     **XDP_REASONS,
     **ZONE_REASONS,

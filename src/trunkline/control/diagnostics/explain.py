@@ -22,6 +22,7 @@ from trunkline.control.diagnostics.decision import (
     why_unsteered,
     with_present_times,
 )
+from trunkline.control.diagnostics.flattened import find_alias, lookups_behind, without_empty_hosts
 from trunkline.control.documents.rollback import config_at, revision_at
 from trunkline.control.lookup import read_parameter
 from trunkline.documents.config import Config
@@ -34,6 +35,7 @@ from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 from trunkline.results.diagnostics import Explanation
 from trunkline.steering.choice import ZONE_RECORDS, Draw
+from trunkline.steering.flatten import alias_choice
 
 MAX_CHAIN_LENGTH = 16
 """The largest number of CNAME records that are followed."""
@@ -61,7 +63,7 @@ def explain(node: Node, name: str, client: str, type_: str = "A") -> Explanation
     """
     client = str(read_parameter("from", read_address, client))
     name, type_ = normalize_query(name, type_)
-    return _explain(DecisionState.now(node), type_, client, query_engine(node, name, type_, client))
+    return _explain(DecisionState.now(node), type_, client, query_engine(node, name, type_, client), node=node)
 
 
 async def explain_at(node: Node, name: str, client: str, type_: str, at: float) -> Explanation:
@@ -78,12 +80,19 @@ async def explain_at(node: Node, name: str, client: str, type_: str, at: float) 
     return _explain(state, type_, client, _expected_answer(state, name, type_, client), at)
 
 
-def _explain(state: DecisionState, type_: str, client: str, answer: DnsAnswer, at: float | None = None) -> Explanation:
+def _explain(
+    state: DecisionState, type_: str, client: str, answer: DnsAnswer, at: float | None = None, node: Node | None = None
+) -> Explanation:
+    """Explains the present with the lookups of the `node`, or the past time `at` without lookups."""
     match = state.table.find(client)
     decision = find_decision(state, answer.names, type_, match)
     if decision:
-        decision = for_client(with_present_times(state, decision, match), client)
-    choice = decision.choice if decision else None
+        decision = with_present_times(state, decision, match)
+        decision = for_client(without_empty_hosts(state, decision, match.lines), client)
+    alias = None if decision else find_alias(state.config, answer.names, type_)
+    choice = alias_choice(alias) if alias else None
+    if decision:
+        choice = decision.choice
     reason = choice.reason if choice else why_unsteered(state.config, answer.names, type_)
     rule_name = None
     if choice:
@@ -113,6 +122,7 @@ def _explain(state: DecisionState, type_: str, client: str, answer: DnsAnswer, a
         at=at,
         drain_or_disable=str(out_of_service or ""),
         drain_or_disable_reason=out_of_service,
+        hosts=lookups_behind(node, decision, alias, match.lines) if node else (),
     )
 
 

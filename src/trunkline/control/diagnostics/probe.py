@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Sequence
 from heapq import nsmallest
 from time import monotonic
 
@@ -22,16 +22,15 @@ import dns.rcode
 
 from trunkline.control.diagnostics.decision import DecisionState, find_decision, for_client, keys_of, why_unsteered
 from trunkline.control.diagnostics.explain import normalize_query, query_engine
+from trunkline.control.diagnostics.flattened import find_alias
 from trunkline.control.lookup import line_code
 from trunkline.errors import NotFound, NotReady
-from trunkline.lines.catalogue import DEFAULT, canonical, catalogue, find_line
-from trunkline.lines.networks import to_address
-from trunkline.lines.table import LineTable
+from trunkline.lines.catalogue import DEFAULT, catalogue, find_line
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason, text
 from trunkline.results.diagnostics import ProbeRow
-from trunkline.snapshot.compile import Compiler
-from trunkline.steering.choice import ZONE_RECORDS
+from trunkline.steering.choice import ALIAS_RECORD, ZONE_RECORDS
+from trunkline.steering.flatten import alias_choice
 
 QUERY_TIMEOUT = 2.0
 """Seconds to wait for the DNS port."""
@@ -61,7 +60,7 @@ async def probe(node: Node, name: str, type_: str = "A", lines: Sequence[str] | 
         raise NotReady(node.because)
     lines = [line_code(node.publisher.compiled.config, line) for line in lines or ()]
     wanted = lines or _default_lines(node, name, type_)
-    clients = await asyncio.to_thread(_clients, node.publisher.compiler, wanted)
+    clients = await asyncio.to_thread(node.publisher.compiler.clients_on, wanted)
     for line in lines:
         if line not in clients:
             raise NotFound(Reason("line_without_clients", line=line))
@@ -70,39 +69,6 @@ async def probe(node: Node, name: str, type_: str = "A", lines: Sequence[str] | 
         await _probe_line(node, name, type_, line, clients[line], port_result) for line in wanted if line in clients
     ]
     return tuple(rows)
-
-
-def _clients(compiler: Compiler, lines: Iterable[str]) -> dict[str, str]:
-    """A client for each line; lines without clients are left out."""
-    lines_of_client = {client: compiler.table.find(client).lines for client in compiler.representatives.values()}
-    clients = {}
-    for line in lines:
-        code = canonical(line)
-        client = client_on(code, lines_of_client) or any_client_on(code, compiler.table)
-        if client:
-            clients[line] = client
-    return clients
-
-
-def client_on(code: str, clients: Mapping[str, tuple[str, ...]]) -> str | None:
-    """The client that fits the line best, which has the line earliest in its list; None if no client is on the line.
-
-    `clients` has the lines of each client, the best first.
-    """
-    matching = [client for client, lines in clients.items() if code in lines]
-    return min(matching, key=lambda client: clients[client].index(code), default=None)
-
-
-def any_client_on(code: str, table: LineTable) -> str | None:
-    """Any address on the line, or None. This finds lines that are no client's best line, or have only IPv6 clients."""
-    classes = {number for number, lines in enumerate(table.classes) if code in lines}
-    if not classes:
-        return None  # saves searching a million ranges
-    for ranges in table.client_classes.halves:
-        for position, client_class in enumerate(ranges.classes):
-            if client_class in classes:
-                return str(to_address(ranges.bits, ranges.first(position)))
-    return None
 
 
 def _default_lines(node: Node, name: str, type_: str) -> list[str]:
@@ -163,6 +129,8 @@ def _reason_and_rule(node: Node, names: tuple[str, ...], type_: str, client: str
     state = DecisionState.now(node)
     if decision := find_decision(state, names, type_, state.table.find(client)):
         return for_client(decision, client).choice.reason, decision.choice.rule_name
+    if alias := find_alias(state.config, names, type_):
+        return alias_choice(alias).reason, ALIAS_RECORD
     rule_name = ZONE_RECORDS if state.config.zone_of(names[0]) else None
     return why_unsteered(state.config, names, type_), rule_name
 

@@ -126,7 +126,7 @@ def _cut_verdicts(node: Node, cuts: Iterable[tuple[str, str]]) -> tuple[Mapping[
     verdicts: dict[str, dict[Task, Verdict]] = {}
     reports: dict[Task, dict[str, Report]] = {}
     for name, line in cuts:
-        expected = expected_of(config, node.place, [name])
+        expected = expected_of(config, node.place, [name], node.published.availability.resolutions)
         is_checked = False
         verdicts.setdefault(name, {})
         for task, expectation in expected.items():
@@ -155,7 +155,8 @@ def _simulate(
     config = published.compiled.config
     before = published.availability
     monitored = [name for name in names if config.addresses[name].monitors]
-    assumed = {task: ASSUMED_FAILURE for name in monitored for task in tasks_of(config.addresses[name], config)}
+    tasks = [task for name in monitored for task in tasks_of(config.addresses[name], config, before.resolutions)]
+    assumed = dict.fromkeys(tasks, ASSUMED_FAILURE)
     cut = {name: cut_verdicts for name, cut_verdicts in (cut or {}).items() if name not in names}
     for cut_verdicts in cut.values():
         assumed.update(cut_verdicts)

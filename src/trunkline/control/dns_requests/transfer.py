@@ -229,14 +229,20 @@ class Copies:
             recent_copies = self._cache.get(name, ())
             if recent_copies and recent_copies[0].served is served:
                 return recent_copies[0].copy
-            copy = await asyncio.to_thread(copy_zone, config.zones[name], served, config)
+            copy = await asyncio.to_thread(copy_zone, config.zones[name], served, config, compiled.resolutions)
             if config.zones[name].secondaries:
                 self._cache[name] = (_CachedCopy(served, copy), *recent_copies)[:MAX_COPIES]
             return copy
 
     async def changes(self, name: str, serial: int, copy: ZoneCopy) -> Sequence[bytes]:
         """The records of an IXFR response that lead from `serial` to `copy`. Empty if no kept copy has that serial, or
-        if sending the whole zone is shorter."""
+        if sending the whole zone is shorter.
+
+        Also empty for a zone with flattened addresses on several nodes. For a moment after a change, two nodes may have
+        different addresses for the same serial, and it is unknown which of them the secondary server has.
+        """
+        if name in self._node.hosts.resolutions.serial_offsets and len(self._node.config.nodes) > 1:
+            return ()
         recent_copies = self._cache.get(name, ())
         old_copy = next((cached.copy for cached in recent_copies if cached.copy.serial == serial), None)
         new_entry = next((cached for cached in recent_copies if cached.copy is copy), None)

@@ -110,11 +110,12 @@ def _forecast(node: Node, published: EngineState, config: Config) -> _Forecast:
     if config.lines != present.config.lines:
         compiler = Compiler(apply_custom_lines(node.table, config.lines.values()))
         affected = config.access_domains.keys() | present.config.access_domains.keys()
-    expected_reports = expected_of(config, node.place)
+    resolutions = published.availability.resolutions
+    expected_reports = expected_of(config, node.place, resolutions=resolutions)
     verdicts = node.health.predict(expected_reports, time.time())
 
     def availability_of(verdicts: Verdicts) -> Availability:
-        return node.publisher.with_held_statuses(config, Availability.of(config, verdicts))
+        return node.publisher.with_held_statuses(config, Availability.of(config, verdicts, resolutions))
 
     at_once = compiler.recompile(present, config, availability_of(verdicts), affected)
     changed_at_once = answer_changes((published.compiler, present), (compiler, at_once), affected, with_ttl=True)

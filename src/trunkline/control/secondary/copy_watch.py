@@ -153,7 +153,7 @@ class CopyWatch(Loop):
             self._confirmed[copy] = own_serial
             del self._awaited[copy]
             return
-        newest_serial = await asyncio.to_thread(_newest_serial, self._node.config, zone)
+        newest_serial = await asyncio.to_thread(_newest_serial, self._node.config, zone, self._offset(zone))
         if is_newer(serial, newest_serial):
             awaited.problem = await self._note_ahead(copy, serial, newest_serial)
         elif is_newer(awaited.serial, serial):
@@ -193,11 +193,16 @@ class CopyWatch(Loop):
                 highest_serial = kept_serials[zone].serial
             else:
                 highest_serial = await asyncio.to_thread(_newest_serial, config, zone)
-            if is_newer(serial, highest_serial):
-                kept_serials[zone] = KeptSerial(name=zone, serial=serial, after=revision)
+            serial_without_offset = (serial - self._offset(zone)) % SERIALS
+            if is_newer(serial_without_offset, highest_serial):
+                kept_serials[zone] = KeptSerial(name=zone, serial=serial_without_offset, after=revision)
                 reasons[zone] = f"{server} has serial {serial}"
         reason = "; ".join(islice(reasons.values(), MAX_NAMED_ZONES))
         return DerivedChange(config, reason, list(kept_serials.values()))
+
+    def _offset(self, zone: str) -> int:
+        """What flattening adds to the serial of a zone."""
+        return self._node.hosts.resolutions.serial_offsets.get(zone, 0)
 
     def _note_exceeded(self) -> None:
         for copy, serial in self._to_exceed.items():
@@ -230,7 +235,7 @@ def _next_serial(serial: int) -> int:
     return (serial + 1) % SERIALS
 
 
-def _newest_serial(config: Config, name: str) -> int:
+def _newest_serial(config: Config, name: str, offset: int = 0) -> int:
     """The serial of a zone in the newest documents, which other nodes may already answer with."""
     zone = config.zones.get(name)
-    return published_serial(config, zone, copied_revisions(config).get(name, 0)) if zone else 0
+    return published_serial(config, zone, copied_revisions(config).get(name, 0), offset) if zone else 0

@@ -14,6 +14,7 @@ from dns.rdatatype import RdataType
 from dns.rdtypes.txtbase import TXTBase
 
 from trunkline.documents.dns_name import TYPOGRAPHIC_QUOTES
+from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.lexer import not_closed, without_apex_labels
 from trunkline.reasons.reason import Reason, reason_of
 
@@ -33,6 +34,7 @@ EXAMPLES = {
     RdataType.A: "192.0.2.1",
     RdataType.AAAA: "2001:db8::1",
     RdataType.CNAME: "www.example.com.",
+    ALIAS: "cdn.example.net.",
     RdataType.MX: "10 mail.example.com.",
     RdataType.NS: "ns1.example.com.",
     RdataType.SRV: "0 5 443 www.example.com.",

@@ -9,6 +9,7 @@ from typing import NamedTuple
 import dns.rdatatype
 from dns.rdatatype import RdataType
 
+from trunkline.documents.zones.alias import type_from_text
 from trunkline.reasons.reason import Reason
 
 _TTL = re.compile(r"\d{1,10}|(?:\d{1,10}[wdhms])+", re.IGNORECASE)
@@ -18,11 +19,14 @@ _SECONDS = {"": 1, "s": 1, "m": 60, "h": 3600, "d": 86_400, "w": 604_800}
 _INTERNET = ("IN", "CLASS1")
 _CLASS = re.compile(r"CH|CHAOS|HS|HESIOD|CS|ANY|CLASS\d+")
 
+_PROVIDER_ALIAS = "AWS or AZURE ALIAS"
+"""The name in messages for an alias that points to a resource of a cloud, not to a host name."""
+
 _UNSUPPORTED: Mapping[str, tuple[str, str]] = {
     "WINS": ("windows_only", "write_a"),
     "WINSR": ("windows_only", "write_ptr"),
     "WINS-R": ("windows_only", "write_ptr"),
-    **dict.fromkeys(("ALIAS", "ANAME", "LUA", "PROXY"), ("extension", "write_addresses")),
+    **dict.fromkeys(("LUA", "PROXY", _PROVIDER_ALIAS), ("extension", "write_addresses")),
     **dict.fromkeys(
         ("URL", "URL301", "URL302", "CURL", "FRAME", "CLOAK", "REDIRECT", "REDIRECT_URL", "FORWARD", "FORWARD_URL",
          "FORWORD_URL", "HTTPRED", "WEBFWD", "WR", "显性URL", "隐性URL"),
@@ -69,7 +73,7 @@ def read_head(words: Sequence[str]) -> Head:
         elif not has_class and word.upper() in _INTERNET:
             has_class = True
         elif word.upper() in _PROVIDERS:
-            raise UnsupportedRecord("ALIAS")
+            raise UnsupportedRecord(_PROVIDER_ALIAS)
         elif not word.startswith("[AGE:"):  # the time stamp of dynamic records in Windows exports
             data = words[index + 1 :]
             return Head(ttl, _type_of(word, data, may_skip=ttl is not None or has_class), data)
@@ -98,7 +102,7 @@ def _type_of(word: str, data: Sequence[str], *, may_skip: bool) -> RdataType:
     if _CLASS.fullmatch(name):
         raise ValueError(Reason("other_class", given=word))
     try:
-        type_ = dns.rdatatype.from_text(name)
+        type_ = type_from_text(name)
     except (dns.rdatatype.UnknownRdatatype, ValueError):
         raise _unknown_type(word, data, may_skip=may_skip) from None
     if type_ == RdataType.NONE or dns.rdatatype.is_metatype(type_):

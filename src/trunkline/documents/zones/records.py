@@ -19,6 +19,7 @@ from trunkline.documents.copy_on_write import with_changes
 from trunkline.documents.dns_name import refuse_typographic_quotes, to_text
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
 from trunkline.documents.zones import record_data
+from trunkline.documents.zones.alias import ALIAS, alias_problems, type_from_text
 from trunkline.documents.zones.lexer import without_apex_label
 from trunkline.reasons.reason import Reason, reason_of, text
 
@@ -108,11 +109,26 @@ class Contents:
     @cached_per_object
     def dnames(self) -> frozenset[dns.name.Name]:
         """The names with DNAME records."""
-        if RdataType.DNAME not in self.types:
+        return self._owners_of(RdataType.DNAME)
+
+    @cached_per_object
+    def alias_owners(self) -> frozenset[dns.name.Name]:
+        """The names with ALIAS records."""
+        return self._owners_of(ALIAS)
+
+    def _owners_of(self, type_: RdataType) -> frozenset[dns.name.Name]:
+        if type_ not in self.types:
             return frozenset()
         if self.parts:
-            return frozenset().union(*(part.dnames for part in self.parts))
-        return frozenset(name for name, types in self.sets.items() if RdataType.DNAME in types)
+            return frozenset().union(*(part._owners_of(type_) for part in self.parts))
+        if type_ not in self._owners:
+            self._owners[type_] = frozenset(name for name, types in self.sets.items() if type_ in types)
+        return self._owners[type_]
+
+    @cached_per_object
+    def _owners(self) -> dict[RdataType, frozenset[dns.name.Name]]:
+        """The results of `_owners_of`, so that the static records are not searched again after a dynamic update."""
+        return {}
 
     @cached_per_object
     def _texts(self) -> tuple[str, frozenset[str]]:
@@ -341,7 +357,7 @@ def _read_name(zone: dns.name.Name, written: str, field: str) -> dns.name.Name:
 
 def _read_type(text: str, field: str) -> RdataType:
     try:
-        type_ = dns.rdatatype.from_text(text)
+        type_ = type_from_text(text)
     except (dns.rdatatype.UnknownRdatatype, ValueError):
         raise InvalidRecord(
             field, Reason("unknown_record_type", given=repr(text), remedy=Reason("as_in_zone_file"))
@@ -374,7 +390,9 @@ def _refuse_missing_dot(zone: dns.name.Name, text: str, field: str) -> None:
         raise InvalidRecord(field, Reason("final_dot_missing", given=text, zone=suffix))
 
 
-ENDS_WITH_NAME = frozenset({RdataType.CNAME, RdataType.DNAME, RdataType.MX, RdataType.NS, RdataType.PTR, RdataType.SRV})
+ENDS_WITH_NAME = frozenset(
+    {RdataType.CNAME, RdataType.DNAME, RdataType.MX, RdataType.NS, RdataType.PTR, RdataType.SRV, ALIAS}
+)
 """Types whose data end with a domain name."""
 
 
@@ -398,6 +416,8 @@ def _problems_at(zone: dns.name.Name, name: dns.name.Name, types: Mapping[RdataT
         if len(cname.rdatas) > 1:
             reason = Reason("several_cnames", name=to_text(name), count=len(cname.rdatas))
             yield FieldProblem(f"{cname.field}.data", reason)
+    if alias := types.get(ALIAS):
+        yield from alias_problems(name, alias.rdatas, f"{alias.field}.data")
     if dname := types.get(RdataType.DNAME):
         if name != zone and RdataType.NS in types:
             yield FieldProblem(dname.field, Reason("dname_with_ns", name=to_text(name)))

@@ -46,6 +46,28 @@ def check_zone_rules(domain: AccessDomain, config: Config, targets: Targets, cyc
         yield from _no_cname_at_apex(domain, targets)
     if targets:
         yield from _no_loop(domain, targets, cycles)
+    if config.flattened:
+        yield from _no_loop(domain, list(flattened_targets(domain, config)), cycles)
+
+
+def alias_loops(zone: Zone, cycles: CnameCycles) -> FieldProblems:
+    """An ALIAS record must not lead back to its own name, which would then be resolved to its own old answer."""
+    problems = {}
+    for key, alias in zone.aliases.items():
+        name, _, _ = key.rpartition("/")
+        target = alias.host.name
+        if target == name or cycles[alias.host.type].leads_back(target, name):
+            problems[name] = FieldProblem(f"{alias.field}.data", Reason("alias_leads_back", name=name, target=target))
+    yield from problems.values()
+
+
+def flattened_targets(domain: SteeringSettings, config: Config) -> Iterator[tuple[str, str]]:
+    """The domain names whose IP addresses an access domain may answer with, each with the field that it comes from."""
+    for index, ref in enumerate(domain.pools):
+        pool = config.pools.get(ref.pool)
+        for member in pool.addresses if pool else ():
+            if address := config.flattened.get(member.address):
+                yield address.endpoint, f"pools.{index}.pool"
 
 
 def cname_targets(domain: SteeringSettings, config: Config) -> Iterator[tuple[str, str]]:
@@ -101,10 +123,15 @@ def _no_loop(domain: AccessDomain, targets: Targets, cycles: CnameCycles) -> Fie
 
 
 def _next_names(config: Config, type_: str, name: str) -> Iterator[str]:
-    """The names that CNAME records of hosted zones lead to directly, for queries of that type."""
+    """The names that CNAME records, ALIAS records and flattened addresses lead to directly, for queries of
+    that type."""
+    if alias := config.aliases.get(f"{name}/{type_}"):
+        yield alias.host.name
     keys = (f"{name}/CNAME", f"{name}/{type_}")
     for domain in (config.access_domains[key] for key in keys if key in config.access_domains):
         yield from (target for target, _ in cname_targets(domain, config))
+        if config.flattened:
+            yield from (target for target, _ in flattened_targets(domain, config))
     zone = config.zone_of(name)
     types = zone.contents.sets.get(parse_name(name), {}) if zone else {}
     if cname := types.get(RdataType.CNAME):

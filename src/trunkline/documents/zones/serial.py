@@ -32,11 +32,12 @@ def is_newer(serial: int, present: int) -> bool:
     return 0 < (serial - present) % SERIALS < SERIALS // 2
 
 
-def published_serial(config: Config, zone: Zone, copied: int = 0) -> int:
+def published_serial(config: Config, zone: Zone, copied: int = 0, offset: int = 0) -> int:
     """The serial that the zone is served with. `copied` is the newest revision that its copies at other name servers
-    depend on; see `copied_revisions`."""
+    depend on; see `copied_revisions`. `offset` grows when the flattened addresses in these copies change."""
     revision = max(copied + config.serial_skip.skipped, _revision(config, zone))
-    return _serial_at(zone, revision, config.kept_serials.get(zone.name))
+    serial = _serial_at(zone, revision, config.kept_serials.get(zone.name))
+    return (serial + offset) % SERIALS if zone.secondaries else serial
 
 
 def _revision(config: Config, zone: Zone) -> int:

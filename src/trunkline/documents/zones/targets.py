@@ -12,12 +12,14 @@ from dns.rdatatype import RdataType
 
 from trunkline.documents.dns_name import host_in_url, to_text
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
+from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.records import Contents, ParsedRecordSet
 from trunkline.reasons.reason import Reason
 
 _TARGETS: Mapping[RdataType, Callable[[dns.rdata.Rdata], dns.name.Name]] = {
     RdataType.NS: lambda rdata: rdata.target,  # type: ignore[attr-defined]
     RdataType.CNAME: lambda rdata: rdata.target,  # type: ignore[attr-defined]
+    ALIAS: lambda rdata: rdata.target,  # type: ignore[attr-defined]
     RdataType.PTR: lambda rdata: rdata.target,  # type: ignore[attr-defined]
     RdataType.MX: lambda rdata: rdata.exchange,  # type: ignore[attr-defined]
     RdataType.SRV: lambda rdata: rdata.target,  # type: ignore[attr-defined]
@@ -27,6 +29,7 @@ _TARGETS: Mapping[RdataType, Callable[[dns.rdata.Rdata], dns.name.Name]] = {
 """Types whose data contain the name of a host."""
 
 _ADDRESSES = (RdataType.A, RdataType.AAAA)
+"""The types that can be glue. An ALIAS record gives a name addresses too, but no glue."""
 
 
 class Target(Enum):
@@ -57,7 +60,7 @@ class Targets:
             return Target.MISSING
         if RdataType.CNAME in types:
             return Target.CNAME
-        return Target.ADDRESS if any(type_ in types for type_ in _ADDRESSES) else Target.OTHER
+        return Target.ADDRESS if any(type_ in types for type_ in (*_ADDRESSES, ALIAS)) else Target.OTHER
 
     def records(self, name: dns.name.Name) -> Mapping[RdataType, ParsedRecordSet]:
         """The record sets that answer for `name`, including those of a wildcard; none if another zone or a DNAME record
@@ -164,7 +167,7 @@ def _is_missing(name: dns.name.Name, targets: Targets, is_steered: Callable[[str
 
 
 def _address_as_target(type_: RdataType, owner: dns.name.Name, address: str) -> Reason:
-    remedy = Reason("write_a_record" if type_ == RdataType.CNAME else "write_host_name")
+    remedy = Reason("write_a_record" if type_ in (RdataType.CNAME, ALIAS) else "write_host_name")
     return Reason("target_is_address", type=type_.name, owner=to_text(owner), address=address, remedy=remedy)
 
 

@@ -18,6 +18,7 @@ from trunkline.documents.access_domain import ANSWERS_WITH
 from trunkline.documents.config import Config
 from trunkline.documents.dns_name import parse_name, to_text, with_parents
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
+from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.dnssec_records import dnssec_problems, signing_problems
 from trunkline.documents.zones.host_warnings import static_aliases
 from trunkline.documents.zones.lexer import without_apex_label, without_apex_labels
@@ -66,6 +67,7 @@ def zone_warnings(zone: Zone, config: Config) -> FieldProblems:
         signing_problems(zone, parent, config),
         _odd_characters(zone),
         _apex_labels(zone),
+        _hidden_aliases(zone),
         static_aliases(zone, config),
     )
     if zone.dynamic_records and not zone.updates:
@@ -142,6 +144,15 @@ def _odd_characters_in_texts(record_set: ParsedRecordSet) -> FieldProblems:
             continue
         if reason := odd_character(_decoded(data)):
             yield FieldProblem(f"{record_set.field}.data.{number}", reason)
+
+
+def _hidden_aliases(zone: Zone) -> FieldProblems:
+    """ALIAS records beside A or AAAA records, which take precedence."""
+    for name in sorted(zone.contents.alias_owners):
+        types = zone.contents.sets[name]
+        for type_ in (RdataType.A, RdataType.AAAA):
+            if type_ in types:
+                yield FieldProblem(types[ALIAS].field, Reason("alias_hidden", name=to_text(name), type=type_.name))
 
 
 def _apex_labels(zone: Zone) -> FieldProblems:

@@ -13,9 +13,11 @@ from dns.rdatatype import RdataType
 from pydantic import Field, field_validator
 
 from trunkline.documents.copy_on_write import changed_keys, is_copy
-from trunkline.documents.dns_name import DomainName
+from trunkline.documents.dns_name import DomainName, to_text
 from trunkline.documents.document import Document, Part, Ttl
+from trunkline.documents.host import Alias, Host
 from trunkline.documents.zones import hosts
+from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.dynamic_updates import UpdatePermission
 from trunkline.documents.zones.primaries import ServerAddress, TsigKey
 from trunkline.documents.zones.records import (
@@ -39,7 +41,7 @@ class RecordSet(Part):
     """A record set as in a zone file: `@` is the apex, names without a final dot are relative."""
 
     name: str = Field("@", description="relative to the zone, or absolute with a final dot")
-    type: str = Field(description="any record type: A, MX, TXT, HTTPS, TYPE65280 …")
+    type: str = Field(description="any record type: A, MX, TXT, HTTPS, ALIAS, TYPE65280 …")
     ttl: Ttl | None = Field(None, description="seconds; default: the zone's")
     data: tuple[str, ...] = Field(min_length=1, description="one text per record, in zone file notation")
 
@@ -113,6 +115,19 @@ class Zone(Document):
         """The serial in its SOA record, if it has one."""
         soa = self.contents.sets.get(self.contents.origin, {}).get(RdataType.SOA)
         return int(soa.rdatas[0].serial) if soa else None  # type: ignore[attr-defined]
+
+    @cached_per_object
+    def aliases(self) -> Mapping[str, Alias]:
+        """The ALIAS records by name and type, such as example.com/A. A name's own A or AAAA records take precedence."""
+        aliases = {}
+        for name in self.contents.alias_owners:
+            types = self.contents.sets[name]
+            record_set = types[ALIAS]
+            target = to_text(record_set.rdatas[0].target.canonicalize())  # type: ignore[attr-defined]
+            for host in (Host(target, "A"), Host(target, "AAAA")):
+                if RdataType[host.type] not in types:
+                    aliases[f"{to_text(name)}/{host.type}"] = Alias(host, record_set.ttl, self.name, record_set.field)
+        return aliases
 
     @cached_per_object
     def hosts_without_alias(self) -> hosts.HostRecords:

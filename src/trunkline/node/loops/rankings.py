@@ -92,12 +92,19 @@ class Rankings(Loop):
     ) -> Status:
         address = config.addresses[name]
         verdicts = {}
-        for task in tasks_of(address, config):
+        resolutions = self._publisher.current.resolutions
+        for task in tasks_of(address, config, resolutions):
             rules = line_rules(config.monitors[task.monitor], lines, config)
             verdicts[task] = self._health.verdict_by_line(task, rules, time.time(), assumed)
-        return address_status(address, config, verdicts)
+        return address_status(address, config, verdicts, resolutions)
 
     def _response_times(self, config: Config, name: str) -> Mapping[str, float]:
-        """The response times of the first monitor of an address, because different checks cannot be compared."""
-        tasks = tasks_of(config.addresses[name], config)
-        return self._health.times(tasks[0], time.time()) if tasks else {}
+        """The response times of the first monitor of an address, because different checks cannot be compared. For a
+        flattened address, each location's time is that of the fastest IP address, which is normally its line's."""
+        tasks = tasks_of(config.addresses[name], config, self._publisher.current.resolutions)
+        times: dict[str, float] = {}
+        for task in tasks:
+            if (task.monitor, task.port) == (tasks[0].monitor, tasks[0].port):
+                for location, seconds in self._health.times(task, time.time()).items():
+                    times[location] = min(seconds, times.get(location, seconds))
+        return times

@@ -1,0 +1,53 @@
+"""Adds the lookups of flattened hosts to an explanation."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+
+from trunkline.control.diagnostics.decision import Decision, DecisionState, keys_of
+from trunkline.control.resolved_hosts import host_for_client
+from trunkline.documents.config import Config
+from trunkline.documents.host import Alias, Host
+from trunkline.node.node import Node
+from trunkline.reasons.reason import Reason
+from trunkline.results.hosts import ResolvedHost
+from trunkline.steering.flatten import flatten, flattened_addresses
+
+NO_IPS = Reason("host_gives_no_ips")
+
+
+def find_alias(config: Config, names: Iterable[str], type_: str) -> Alias | None:
+    """The ALIAS record behind the first of these names that has one, perhaps through a wildcard."""
+    if not config.aliases:
+        return None
+    return next((config.aliases[key] for key in keys_of(config, names, type_) if key in config.aliases), None)
+
+
+def without_empty_hosts(state: DecisionState, decision: Decision, client_lines: Sequence[str]) -> Decision:
+    """The decision without the chosen addresses whose hosts have no IP address for this client, if others remain."""
+    hosts = dict(flattened_addresses(decision.domain, state.config))
+    if not hosts:
+        return decision
+    choice = flatten(decision.choice, hosts, client_lines, state.availability)
+    if not choice.pools:
+        return decision
+    remaining = {(pool.name, address.name) for pool in choice.pools for address in pool.addresses}
+    remaining |= {("", pool.name) for pool in choice.pools}
+    chosen = {(pool.name, address.name) for pool in decision.choice.pools for address in pool.addresses}
+    chosen |= {("", pool.name) for pool in decision.choice.pools}
+    return replace(decision, choice=choice, not_chosen=decision.not_chosen | dict.fromkeys(chosen - remaining, NO_IPS))
+
+
+def lookups_behind(
+    node: Node, decision: Decision | None, alias: Alias | None, client_lines: Sequence[str]
+) -> tuple[ResolvedHost, ...]:
+    """The lookups of the chosen flattened addresses, or of the ALIAS record, for a client on these lines."""
+    hosts: dict[str, Host] = {}
+    if decision:
+        chosen = {address.name for pool in decision.choice.pools for address in pool.addresses}
+        candidates = flattened_addresses(decision.domain, node.compiled_config)
+        hosts = {name: host for name, host in candidates if name in chosen}
+    elif alias:
+        hosts = {"": alias.host}
+    return tuple(host_for_client(node, host, name, client_lines) for name, host in hosts.items())

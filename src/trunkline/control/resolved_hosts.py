@@ -1,0 +1,104 @@
+"""Describes what flattened hosts resolve to, for the status of addresses and for `explain`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from trunkline.documents.host import Host
+from trunkline.documents.pool import Address
+from trunkline.health.resolution import HostResult, Resolution
+from trunkline.health.status import Status
+from trunkline.lines.catalogue import DEFAULT, chain
+from trunkline.node.node import Node
+from trunkline.reasons.reason import Reason, several
+from trunkline.results.hosts import ResolvedHost
+
+
+def hosts_of_address(node: Node, address: Address) -> Iterator[ResolvedHost]:
+    """The results for each type and line of an address; none if it is not flattened."""
+    if not address.flatten:
+        return
+    published = node.published
+    for host in published.compiled.config.hosts_of(address):
+        resolution = published.availability.resolutions.of(host)
+        for line in [line for line, _ in resolution.results] or [DEFAULT]:
+            yield _described(node, host, address.name, chain(line), resolution.same_for if line == DEFAULT else ())
+
+
+def host_for_client(node: Node, host: Host, address: str, client_lines: Sequence[str]) -> ResolvedHost:
+    """The result for a client on these lines. `address` is the name of the flattened address; empty for an ALIAS."""
+    resolution = node.published.availability.resolutions.of(host)
+    narrower_lines = client_lines[: client_lines.index(resolution.line_for(client_lines))]
+    return _described(
+        node, host, address, client_lines, [line for line in narrower_lines if line in resolution.same_for]
+    )
+
+
+def _described(
+    node: Node, host: Host, address: str, client_lines: Sequence[str], same_for: Sequence[str]
+) -> ResolvedHost:
+    """`same_for` are the lines to name that have no result because their client subnet made no difference."""
+    availability = node.published.availability
+    resolution = availability.resolutions.of(host)
+    line = resolution.line_for(client_lines)
+    result = resolution.on(client_lines)
+    if result is None:
+        reason = _why_unresolved(host, resolution)
+        return ResolvedHost(host.name, host.type, line, str(reason), reason, stale=resolution.failure is not None)
+    ips = result.ips if result.exists else ()
+    left_out = _down_among(ips, availability.addresses.get(address), client_lines)
+    resolved = _time_of(node, host, line, result)
+    reason = Reason(
+        "host_resolved",
+        host=host.name,
+        type=host.type,
+        line=line,
+        result=_outcome(host, result),
+        source=Reason("resolved_by_subnet" if result.by_subnet else "resolved_at_location", location=result.location),
+        at=resolved,
+        left_out=left_out or None,
+        denied=result.denied or None,
+        cause=result.failure,
+    )
+    if same_for:
+        reason = several([reason, Reason("host_same_for_lines", lines=tuple(same_for), host=host.name)])
+    return ResolvedHost(
+        host.name,
+        host.type,
+        line,
+        str(reason),
+        reason,
+        ips=ips,
+        left_out=left_out,
+        ttl=result.ttl,
+        location=result.location,
+        by_subnet=result.by_subnet,
+        resolved=resolved,
+        stale=result.failure is not None,
+    )
+
+
+def _why_unresolved(host: Host, resolution: Resolution) -> Reason:
+    if resolution.failure:
+        return Reason("host_never_resolved", host=host.name, cause=resolution.failure)
+    return Reason("host_pending", host=host.name)
+
+
+def _outcome(host: Host, result: HostResult) -> Reason:
+    if not result.exists:
+        return Reason("host_missing", host=host.name)
+    return Reason("host_ips", ips=result.ips) if result.ips else Reason("host_no_record")
+
+
+def _down_among(ips: Sequence[str], status: Status | None, client_lines: Sequence[str]) -> tuple[str, ...]:
+    down_ips = status.down_ips if status else ()
+    return tuple(ip for ip, ip_status in down_ips if ip in ips and not ip_status.on(client_lines).available)
+
+
+def _time_of(node: Node, host: Host, line: str, result: HostResult) -> float | None:
+    """When the lookup behind a result last succeeded. Results have no time, so that they change only with answers."""
+    subnet_line = line if result.by_subnet else ""
+    for lookup in node.hosts.lookups_of(host):
+        if (lookup.location, lookup.line) == (result.location, subnet_line):
+            return lookup.resolved
+    return None

@@ -1,0 +1,55 @@
+"""The record type ALIAS: its name is answered with the IP addresses of a host name, which the nodes resolve.
+
+Unlike a CNAME, it can stand at the apex and beside other records. The record itself is never sent to a client.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+import dns.immutable
+import dns.name
+import dns.rdata
+import dns.rdatatype
+from dns.rdatatype import RdataType
+from dns.rdtypes.nsbase import UncompressedNS
+
+from trunkline.documents.dns_name import to_text
+from trunkline.documents.endpoint import endpoint_type, normalize_endpoint
+from trunkline.documents.field_problem import FieldProblem, FieldProblems
+from trunkline.reasons.reason import Reason
+
+ALIAS_NUMBER = 65401
+"""A number for private use (RFC 6895). PowerDNS sends its ALIAS records with this number in zone transfers."""
+
+
+@dns.immutable.immutable
+class AliasData(UncompressedNS):
+    """The data of an ALIAS record: the host name in `target`."""
+
+
+# The name comes first: dnspython gives a type its name when the type's object is made, and keeps that object.
+dns.rdatatype.register_type(RdataType.make(ALIAS_NUMBER), "ALIAS")
+ALIAS = RdataType.make(ALIAS_NUMBER)
+dns.rdata.register_type(AliasData, ALIAS, "ALIAS")
+
+
+def type_from_text(text: str) -> RdataType:
+    """The record type with this name. ANAME is what some providers call ALIAS. Raises dnspython's errors."""
+    return ALIAS if text.upper() == "ANAME" else dns.rdatatype.from_text(text)
+
+
+def alias_problems(name: dns.name.Name, rdatas: Sequence[dns.rdata.Rdata], field: str) -> FieldProblems:
+    """A name can have one ALIAS record, and its target must be a host name."""
+    if len(rdatas) > 1:
+        yield FieldProblem(field, Reason("several_aliases", name=to_text(name), count=len(rdatas)))
+    target = to_text(rdatas[0].target)  # type: ignore[attr-defined]
+    if not _is_host_name(target):
+        yield FieldProblem(field, Reason("alias_to_no_host", target=target))
+
+
+def _is_host_name(text: str) -> bool:
+    try:
+        return endpoint_type(normalize_endpoint(text)) == "domain"
+    except ValueError:
+        return False

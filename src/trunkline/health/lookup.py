@@ -1,0 +1,77 @@
+"""What a location has found out about the IP addresses of a host."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+
+from trunkline.documents.host import Host
+from trunkline.reasons.reason import Reason
+
+MAX_IPS = 32
+"""The most IP addresses of a host that are used for one line. An answer with this many still fits into a datagram."""
+
+
+@dataclass(frozen=True, slots=True)
+class Lookup:
+    """The latest lookup of a host at a location. Times are in seconds since the epoch, by the clock of this process."""
+
+    host: Host
+    location: str
+    line: str = ""
+    """The line whose client subnet was sent. Empty if the location asked for itself, without a subnet."""
+    ips: tuple[str, ...] = ()
+    """Sorted. After a failure, and after NXDOMAIN, these are the IP addresses of the last lookup that had any."""
+    ttl: int = 0
+    exists: bool = True
+    """False after NXDOMAIN."""
+    canonical_name: str = ""
+    """The end of the CNAME chain; empty if the host has no CNAME."""
+    ignores_subnet: bool = False
+    """The response does not depend on the client subnet, so it says nothing about `line`."""
+    denied: tuple[str, ...] = ()
+    """The IP addresses that were dropped, because they are denied destinations."""
+    failure: Reason | None = None
+    """Why the latest attempt had no result."""
+    resolved: float = 0.0
+    """The time of the last result; 0 if there never was one."""
+    attempted: float = 0.0
+    """The time of the latest attempt."""
+
+    @property
+    def has_result(self) -> bool:
+        """Whether this lookup says which IP addresses the clients get, even if that is none."""
+        return bool(self.resolved) and not self.ignores_subnet
+
+    def after(self, earlier: Lookup | None) -> Lookup:
+        """This lookup, completed with what must not be forgotten of the `earlier` one of the same location and line."""
+        if earlier is None:
+            return self
+        if self.failure and self.resolved < earlier.resolved:
+            return replace(earlier, failure=self.failure, attempted=self.attempted)
+        if not self.exists and not self.ips:
+            return replace(self, ips=earlier.ips)
+        return self
+
+    def as_failure(self, failure: Reason) -> Lookup:
+        """This attempt without its result, which cannot be used."""
+        return Lookup(self.host, self.location, self.line, failure=failure, attempted=self.attempted)
+
+    def shifted(self, seconds: float) -> Lookup:
+        """This lookup after the clock was set forward by so many seconds."""
+        resolved = self.resolved + seconds if self.resolved else 0.0
+        return replace(self, resolved=resolved, attempted=self.attempted + seconds)
+
+
+@dataclass(frozen=True, slots=True)
+class SerialOffset:
+    """What a node adds to the serial of a zone, because the flattened addresses in its transfers have changed.
+
+    These changes make no revision, so the nodes exchange their offsets, and all use the highest.
+    """
+
+    zone: str
+    offset: int
+
+
+HostNews = Lookup | SerialOffset
+"""What nodes pass on to each other about hosts, and save for a restart."""

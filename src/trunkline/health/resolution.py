@@ -1,0 +1,168 @@
+"""Combines the lookups of all locations into the IP addresses of a host for each line.
+
+For a line, the lookup of a location on that line comes first, and then a lookup with a client subnet of the line. Among
+equals the first location by name decides. The result depends only on the lookups, so all nodes get the same.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+from trunkline.documents.host import Host
+from trunkline.health.by_line import ByLine
+from trunkline.health.lookup import Lookup
+from trunkline.lines.catalogue import DEFAULT
+from trunkline.reasons.reason import Reason
+
+MAX_DELAY = 10.0
+"""Seconds by which a result may be overdue. After that it is obsolete, if the host has been resolved elsewhere."""
+
+MAX_PERIOD = 300
+"""The most seconds between two lookups, however long the TTL is."""
+
+
+class HostResult(NamedTuple):
+    """The result for the clients on a line. The fields are those of the `Lookup` that it comes from."""
+
+    ips: tuple[str, ...]
+    ttl: int
+    exists: bool = True
+    location: str = ""
+    by_subnet: bool = False
+    denied: tuple[str, ...] = ()
+    failure: Reason | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Resolution:
+    """The results for one host."""
+
+    results: ByLine[HostResult] = ()
+    """By line, with `default` last. Empty if the host has never been resolved."""
+    failure: Reason | None = None
+    """Why there are no results; None while the first lookup is running."""
+    same_for: tuple[str, ...] = ()
+    """The lines without a result because the resolver's response did not depend on their client subnet."""
+
+    def line_for(self, client_lines: Sequence[str]) -> str:
+        """The most specific of the client's lines that has a result."""
+        lines = {line for line, _ in self.results}
+        return next((line for line in client_lines if line in lines), DEFAULT)
+
+    def on(self, client_lines: Sequence[str]) -> HostResult | None:
+        """The result for a client on these lines, the most specific first."""
+        return dict(self.results).get(self.line_for(client_lines))
+
+    @property
+    def ips(self) -> tuple[str, ...]:
+        """The IP addresses of all lines, each once, beginning with those of `default`."""
+        existing = [result for _, result in reversed(self.results) if result.exists]
+        return tuple(dict.fromkeys(ip for result in existing for ip in result.ips))
+
+
+PENDING = Resolution()
+
+
+@dataclass(frozen=True, slots=True)
+class Resolutions:
+    """The third input of the answers, beside documents and health."""
+
+    hosts: Mapping[Host, Resolution] = field(default_factory=dict)
+    serial_offsets: Mapping[str, int] = field(default_factory=dict)
+    """By zone; see `SerialOffset`."""
+
+    def of(self, host: Host) -> Resolution:
+        """The resolution of a host; PENDING if it has none yet."""
+        return self.hosts.get(host, PENDING)
+
+    def changed_since(self, before: Resolutions) -> set[Host]:
+        """The hosts that have another resolution than `before`."""
+        if self.hosts is before.hosts:
+            return set()
+        return {host for host in self.hosts.keys() | before.hosts.keys() if self.of(host) is not before.of(host)}
+
+
+NOTHING_RESOLVED = Resolutions()
+
+
+def resolution_of(
+    lookups: Collection[Lookup],
+    lines: Collection[str],
+    lines_of_agents: Mapping[str, Collection[str]],
+    lines_of_nodes: Mapping[str, Collection[str]],
+) -> Resolution:
+    """The resolution of a host for `default` and these `lines`. The mappings have the lines of each location."""
+    lines_of_locations = {**lines_of_agents, **lines_of_nodes}
+    ordered = sorted(lookups, key=lambda lookup: (bool(lookup.line), lookup.location, lookup.line))
+    with_result = [lookup for lookup in ordered if lookup.has_result]
+    if not with_result:
+        return Resolution(failure=next((lookup.failure for lookup in ordered if lookup.failure), None))
+    newest = max(lookup.resolved for lookup in with_result)
+
+    by_line: dict[str, list[Lookup]] = {line: [] for line in sorted(lines)}
+    for lookup in ordered:
+        for line in (lookup.line,) if lookup.line else lines_of_locations.get(lookup.location, ()):
+            if line in by_line:
+                by_line[line].append(lookup)
+    results = []
+    same_for = []
+    for line, candidates in by_line.items():
+        if best := _best_for_line(candidates, newest):
+            results.append((line, _result_of(best)))
+        elif any(lookup.ignores_subnet for lookup in candidates):
+            same_for.append(line)
+
+    nodes_first = sorted(with_result, key=lambda lookup: (bool(lookup.line), lookup.location not in lines_of_nodes))
+    default = next(lookup for lookup in nodes_first if not _is_obsolete(lookup, newest))
+    return Resolution((*results, (DEFAULT, _result_of(default))), same_for=tuple(same_for))
+
+
+def needs_subnet(line: str, resolution: Resolution, lookups: Collection[Lookup]) -> bool:
+    """Whether the nodes have to ask with a client subnet of the line, because no location on it delivers results."""
+    result = dict(resolution.results).get(line)
+    if result is None or result.by_subnet or result.failure:
+        return True
+    newest = max(lookup.resolved for lookup in lookups if lookup.has_result)
+    deciding = next(lookup for lookup in lookups if lookup.location == result.location and not lookup.line)
+    return _is_obsolete(deciding, newest)
+
+
+def _best_for_line(candidates: Sequence[Lookup], newest: float) -> Lookup | None:
+    """The first of the candidates that is not obsolete. `newest` is the time of the newest result for any line.
+
+    An obsolete result stays until a lookup with a subnet has been tried in its place. If that had no result either, the
+    clients get the result of a wider line.
+    """
+    with_result = [lookup for lookup in candidates if lookup.has_result]
+    for lookup in with_result:
+        if not _is_obsolete(lookup, newest):
+            return lookup
+    if not with_result:
+        return None
+    last = with_result[0]
+    was_subnet_tried = any(lookup.line and lookup.attempted > _obsolete_from(last) for lookup in candidates)
+    return None if was_subnet_tried else last
+
+
+def _is_obsolete(lookup: Lookup, newest: float) -> bool:
+    """Whether the location should have had another result when the newest one arrived. If the name servers of the host
+    fail, there is no newer result anywhere, and all results stay."""
+    return _obsolete_from(lookup) < newest
+
+
+def _obsolete_from(lookup: Lookup) -> float:
+    return lookup.resolved + min(lookup.ttl, MAX_PERIOD) + MAX_DELAY
+
+
+def _result_of(lookup: Lookup) -> HostResult:
+    return HostResult(
+        ips=lookup.ips,
+        ttl=lookup.ttl,
+        exists=lookup.exists,
+        location=lookup.location,
+        by_subnet=bool(lookup.line),
+        denied=lookup.denied,
+        failure=lookup.failure,
+    )

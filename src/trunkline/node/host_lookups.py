@@ -1,0 +1,248 @@
+"""Resolves the hosts of flattened addresses and ALIAS records, and collects the lookups of all locations.
+
+    this node's lookups ──┐
+    agents, other nodes ──┴──► the latest lookups ──► resolutions ──► PublishLoop
+
+Lookups travel between nodes with the reports of health checks, and are saved with them. They make no revisions.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from dataclasses import replace
+
+from trunkline.documents.config import Config
+from trunkline.documents.endpoint import is_one_host
+from trunkline.documents.host import Host
+from trunkline.health.by_line import lines_of_location
+from trunkline.health.lookup import HostNews, Lookup, SerialOffset
+from trunkline.health.resolution import (
+    MAX_PERIOD,
+    NOTHING_RESOLVED,
+    Resolution,
+    Resolutions,
+    needs_subnet,
+    resolution_of,
+)
+from trunkline.lines.catalogue import DEFAULT
+from trunkline.probes.host_query import Question
+from trunkline.probes.lookup_scheduler import LookupScheduler, Resolve
+from trunkline.reasons.reason import Reason
+from trunkline.runtime.destinations import Destinations
+from trunkline.snapshot.compile import Compiler
+from trunkline.steering.host_usage import HostUsage, host_usage
+from trunkline.steering.sticky import client_network
+
+COMBINE_DELAY = 0.25
+"""Seconds for which lookups are collected before they are combined, so that one publication has many changes."""
+
+ATTEMPT_TIME_TOLERANCE = 0.5
+"""Seconds. Messages contain the age of a lookup, not its time, so the time of the same lookup may differ this much."""
+
+UNUSED_LIFETIME = 2 * MAX_PERIOD
+"""Seconds for which the lookups of a host are kept although this node does not use it."""
+
+OFFSET_EPOCH = 1_767_225_600
+"""The offset of a serial is the seconds from this time, 2026-01-01, to the last change. So it also increases if the
+saved offset is lost."""
+
+
+class HostLookups:
+    """The lookups for the node at `location`. Use it only in the event loop's thread.
+
+    `changed` is called when `resolutions` or `has_pending` has changed. `pass_on` gets the news that other nodes need.
+    """
+
+    def __init__(
+        self,
+        resolve: Resolve,
+        location: str,
+        destinations: Destinations,
+        changed: Callable[[], None],
+        pass_on: Callable[[Collection[HostNews]], None],
+    ) -> None:
+        self.resolutions = NOTHING_RESOLVED
+        self.usage: Mapping[Host, HostUsage] = {}
+        self.has_pending = False
+        """Whether new hosts are still being looked up for the first time."""
+        self.scheduler = LookupScheduler(resolve, location, lambda lookup: self.take([lookup]))
+        self._location = location
+        self._destinations = destinations
+        self._changed = changed
+        self._pass_on = pass_on
+        self._lookups: dict[Host, dict[tuple[str, str], Lookup]] = {}
+        """The latest lookups of each host, by location and line."""
+        self._serial_offsets: Mapping[str, int] = {}
+        self._subnets: Mapping[str, str] = {}
+        """A client subnet of each line that has one."""
+        self._lines_of_agents: Mapping[str, Collection[str]] = {}
+        self._lines_of_nodes: Mapping[str, Collection[str]] = {}
+        self._followed: tuple[Config, Compiler] | None = None
+        self._uncombined: set[Host] = set()
+        self._timer: asyncio.TimerHandle | None = None
+
+    def lookups_of(self, host: Host) -> Collection[Lookup]:
+        """The latest lookups of a host."""
+        return tuple(self._lookups.get(host, {}).values())
+
+    def news(self) -> Iterator[HostNews]:
+        """Everything that is known, for a node that has restarted, and to save. May be called from another thread."""
+        for host in tuple(self._lookups):
+            yield from self.lookups_of(host)
+        yield from (SerialOffset(zone, offset) for zone, offset in self._serial_offsets.items())
+
+    def load(self, saved: Iterable[HostNews]) -> None:
+        """Continues with the `news` of an earlier process."""
+        for news in saved:
+            if isinstance(news, Lookup):
+                self._lookups.setdefault(news.host, {})[news.location, news.line] = news
+            else:
+                self._raise_offset(news)
+
+    async def follow(self, config: Config, compiler: Compiler) -> None:
+        """Begins to resolve the hosts of these documents, with subnets from the compiler's line table.
+
+        A host that is no longer used keeps its resolution until `forget_unused`, because the engine still needs it.
+        """
+        if self._followed and self._followed[0] is config and self._followed[1] is compiler:
+            return
+        usage: Mapping[Host, HostUsage] = {}
+        subnets: Mapping[str, str] = {}
+        if config.flattened or config.aliases:
+            usage = await asyncio.to_thread(host_usage, config)
+            subnets = await asyncio.to_thread(_subnets_of, usage, compiler)
+        nodes = {self._location, *config.nodes}
+        lines_of_nodes = {name: lines_of_location(name, config) for name in nodes}
+        lines_of_agents = {name: lines_of_location(name, config) for name in config.locations - nodes}
+        if (subnets, lines_of_nodes, lines_of_agents) == (self._subnets, self._lines_of_nodes, self._lines_of_agents):
+            self._uncombined.update(host for host in usage if usage[host] != self.usage.get(host))
+        else:
+            self._uncombined.update(usage)
+        for host in self.usage.keys() - usage.keys():
+            self.scheduler.assign(host, ())
+        self._followed = config, compiler
+        self.usage = usage
+        self._subnets = subnets
+        self._lines_of_nodes = lines_of_nodes
+        self._lines_of_agents = lines_of_agents
+        self._combine()
+        self.has_pending = self.scheduler.has_untried and not usage.keys() <= self.resolutions.hosts.keys()
+
+    def forget_unused(self) -> None:
+        """Forgets the hosts that the followed documents do not have. Call it when these documents are published.
+
+        Recent lookups stay, because they may be from a node that is a revision ahead.
+        """
+        recent = time.time() - UNUSED_LIFETIME
+        for host in self._lookups.keys() - self.usage.keys():
+            if all(lookup.attempted < recent for lookup in self.lookups_of(host)):
+                del self._lookups[host]
+        if not self.resolutions.hosts.keys() <= self.usage.keys():
+            used = {host: resolution for host, resolution in self.resolutions.hosts.items() if host in self.usage}
+            self.resolutions = replace(self.resolutions, hosts=used)
+
+    def take(self, news: Iterable[HostNews], *, pass_on: bool = True) -> None:
+        """Adds lookups of any location, and offsets of other nodes."""
+        accepted: list[HostNews] = []
+        for item in news:
+            if isinstance(item, SerialOffset):
+                accepted += self._raise_offset(item)
+            elif lookup := self._add(item):
+                accepted.append(lookup)
+        if pass_on and accepted:
+            self._pass_on(accepted)
+        if self.has_pending and not self.scheduler.has_untried:
+            self.has_pending = False
+            self._combine()
+            self._changed()
+        elif accepted and self._timer is None:
+            self._timer = asyncio.get_running_loop().call_later(COMBINE_DELAY, self._combine)
+
+    def follow_clock(self, step: float) -> None:
+        """Shifts the times in all lookups after the clock was set by `step` seconds."""
+        for host, lookups in self._lookups.items():
+            self._lookups[host] = {key: lookup.shifted(step) for key, lookup in lookups.items()}
+
+    def _add(self, lookup: Lookup) -> Lookup | None:
+        """Stores a lookup, and returns it as it is stored; None if a later one is known."""
+        lookups = self._lookups.setdefault(lookup.host, {})
+        earlier = lookups.get((lookup.location, lookup.line))
+        if earlier and lookup.attempted < min(earlier.attempted, time.time()) - ATTEMPT_TIME_TOLERANCE:
+            return None
+        lookup = self._checked(lookup).after(earlier)
+        lookups[lookup.location, lookup.line] = lookup
+        self._uncombined.add(lookup.host)
+        return lookup
+
+    def _checked(self, lookup: Lookup) -> Lookup:
+        """The lookup without denied IP addresses. It is a failure if none remain, or if the host leads back to a name
+        that is answered with it: its IP addresses would then be this node's own, old answer."""
+        usage = self.usage.get(lookup.host)
+        if usage and lookup.canonical_name in usage.names:
+            return lookup.as_failure(Reason("host_leads_back", name=lookup.canonical_name))
+        denied = tuple([ip for ip in lookup.ips if self._destinations.network_that_denies(ip) or not is_one_host(ip)])
+        if not denied:
+            return lookup
+        if denied == lookup.ips:
+            return lookup.as_failure(Reason("host_denied", ips=denied))
+        return replace(lookup, ips=tuple([ip for ip in lookup.ips if ip not in denied]), denied=denied)
+
+    def _combine(self) -> None:
+        """Updates the resolutions of the hosts with new lookups, and the questions that this node asks about them."""
+        if self._timer:
+            self._timer.cancel()
+            self._timer = None
+        changed: dict[Host, Resolution] = {}
+        for host in self._uncombined & self.usage.keys():
+            lookups = [lookup for lookup in self.lookups_of(host) if self._is_location(lookup.location)]
+            lines = self.usage[host].lines
+            resolution = resolution_of(lookups, lines, self._lines_of_agents, self._lines_of_nodes)
+            self._ask_about(host, [line for line in lines if needs_subnet(line, resolution, lookups)])
+            if lookups and resolution != self.resolutions.hosts.get(host):
+                changed[host] = resolution
+        self._uncombined.clear()
+        self._raise_serials(changed)
+        if changed or self._serial_offsets is not self.resolutions.serial_offsets:
+            self.resolutions = Resolutions({**self.resolutions.hosts, **changed}, self._serial_offsets)
+            self._changed()
+
+    def _is_location(self, name: str) -> bool:
+        return name in self._lines_of_nodes or name in self._lines_of_agents
+
+    def _ask_about(self, host: Host, lines: Iterable[str]) -> None:
+        by_subnet = [Question(host, line, self._subnets[line]) for line in lines if line in self._subnets]
+        self.scheduler.assign(host, dict.fromkeys([Question(host), *by_subnet]))
+
+    def _raise_serials(self, changed: Mapping[Host, Resolution]) -> None:
+        """Gives a new serial to the zones whose transfers change with these resolutions."""
+        zones: set[str] = set()
+        for host, resolution in changed.items():
+            if _transferred(resolution) != _transferred(self.resolutions.of(host)):
+                zones |= self.usage[host].copied_zones
+        now = int(time.time()) - OFFSET_EPOCH
+        raised: list[HostNews] = []
+        for zone in zones:
+            raised += self._raise_offset(SerialOffset(zone, max(now, self._serial_offsets.get(zone, 0) + 1)))
+        if raised:
+            self._pass_on(raised)
+
+    def _raise_offset(self, news: SerialOffset) -> list[SerialOffset]:
+        """Uses an offset if it is higher than the known one. Returns it in that case."""
+        if news.offset <= self._serial_offsets.get(news.zone, 0):
+            return []
+        self._serial_offsets = {**self._serial_offsets, news.zone: news.offset}
+        return [news]
+
+
+def _transferred(resolution: Resolution) -> tuple[tuple[str, ...], int] | None:
+    """The IP addresses and the TTL that zone transfers have."""
+    result = resolution.on((DEFAULT,))
+    return (result.ips, result.ttl) if result and result.exists and result.ips else None
+
+
+def _subnets_of(usage: Mapping[Host, HostUsage], compiler: Compiler) -> dict[str, str]:
+    """A subnet for each line in use that has clients."""
+    lines = {line for host in usage.values() for line in host.lines}
+    return {line: str(client_network(client)) for line, client in compiler.clients_on(lines).items()}

@@ -1,0 +1,60 @@
+"""Reports the flattened hosts that cannot be resolved."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from trunkline.documents.host import Host
+from trunkline.health.host_status import why_without_ips
+from trunkline.health.lookup import Lookup
+from trunkline.node.host_lookups import HostLookups
+from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
+from trunkline.node.problems import HOSTS_UNRESOLVED, Finding
+from trunkline.reasons.reason import Reason
+
+MAX_NAMED_HOSTS = 3
+
+FAILURE_LIFETIME = 60.0
+"""Seconds for which a failed lookup is a problem if it is not repeated, because its line or location is gone."""
+
+
+class HostProblems(Loop):
+    """Watches the hosts that names are answered with."""
+
+    name = "host_problems"
+    interval = 1.0
+    max_cpu_share = WATCH_CPU_SHARE
+
+    def __init__(self, hosts: HostLookups) -> None:
+        super().__init__()
+        self._hosts = hosts
+
+    async def step(self, now: Now) -> Outcome:
+        """Reports all hosts in one problem, with the first cause of each."""
+        causes: dict[str, Reason] = {}
+        for host, usage in self._hosts.usage.items():
+            if usage.names and (cause := next(self._causes(host, now.wall), None)):
+                causes.setdefault(host.name, cause)
+        if not causes:
+            return Outcome()
+        named = tuple(causes[name] for name in sorted(causes)[:MAX_NAMED_HOSTS])
+        reason = Reason(HOSTS_UNRESOLVED, causes=named, more=len(causes) - len(named) or None)
+        return Outcome(findings=[Finding(HOSTS_UNRESOLVED, reason, subjects=causes.keys())])
+
+    def _causes(self, host: Host, now: float) -> Iterator[Reason]:
+        resolution = self._hosts.resolutions.of(host)
+        failed = [lookup for lookup in self._hosts.lookups_of(host) if _has_failed(lookup, now)]
+        if failed:
+            first = min(failed, key=lambda lookup: (lookup.line, lookup.location))
+            code = "lookup_fails" if resolution.results else "lookup_never_worked"
+            yield Reason(code, host=host.name, location=first.location, line=first.line or None, cause=first.failure)
+        if self._hosts.usage[host].has_alias:  # an address has a status that says this, but an ALIAS record has none
+            has_ipv6 = bool(self._hosts.resolutions.of(host._replace(type="AAAA")).ips)
+            for _, result in resolution.results:
+                missing = why_without_ips(host, result)
+                if missing and not (has_ipv6 and result.exists):
+                    yield Reason("alias_without_ips", name=min(self._hosts.usage[host].names), cause=missing)
+
+
+def _has_failed(lookup: Lookup, now: float) -> bool:
+    return lookup.failure is not None and now - lookup.attempted < FAILURE_LIFETIME

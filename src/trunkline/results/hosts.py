@@ -1,0 +1,33 @@
+"""The IP addresses of flattened host names, as the API returns them."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from trunkline.reasons.reason import Reason
+
+
+@dataclass(frozen=True)
+class ResolvedHost:
+    """What a host name resolves to for the clients on a line. `because` says all of it in one sentence.
+
+    `ips`        the IP addresses that the lookup has returned
+    `left_out`   the IP addresses among them that health checks find down
+    `location`   where it was looked up; empty if there is no result, and `because` then says why
+    `by_subnet`  whether the lookup had a client subnet of the line, because no location is on that line
+    `resolved`   the time of the last lookup with a result, in seconds since the epoch
+    `stale`      whether the latest lookup has failed
+    """
+
+    host: str
+    type: str
+    line: str
+    because: str
+    reason: Reason
+    ips: tuple[str, ...] = ()
+    left_out: tuple[str, ...] = ()
+    ttl: int | None = None
+    location: str = ""
+    by_subnet: bool = False
+    resolved: float | None = None
+    stale: bool = False

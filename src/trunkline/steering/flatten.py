@@ -1,0 +1,105 @@
+"""Replaces the host names in a choice with their IP addresses for the client's line.
+
+This comes after the choice of pools and addresses, and does not change it. So the log of answers, the brake and
+previews deal with host names, and are not disturbed by a CDN that changes its IP addresses every minute.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.config import Config
+from trunkline.documents.host import TYPE_OF_POOL, Alias, Host
+from trunkline.documents.line_names import lines_in
+from trunkline.health.availability import Availability
+from trunkline.health.resolution import HostResult, Resolution
+from trunkline.health.status import Status
+from trunkline.lines.catalogue import DEFAULT
+from trunkline.reasons.reason import Reason
+from trunkline.steering.choice import ALIAS_RECORD, Choice, ChosenAddress, ChosenPool, Draw
+
+Hosts = Mapping[str, Host]
+"""The hosts of flattened addresses, by the name of the address. For an ALIAS record, that name is empty."""
+
+
+def flattened_addresses(domain: AccessDomain, config: Config) -> Iterator[tuple[str, Host]]:
+    """The names of the flattened addresses in the pools of an access domain, each with its host."""
+    if not config.flattened:
+        return
+    for ref in domain.pools:
+        pool = config.pools[ref.pool]
+        for member in pool.addresses:
+            if address := config.flattened.get(member.address):
+                yield address.name, Host(address.endpoint, TYPE_OF_POOL[pool.type])
+
+
+def alias_choice(alias: Alias) -> Choice:
+    """The choice of an ALIAS record, which is the same for all clients until it is flattened."""
+    address = ChosenAddress(name="", endpoint=alias.host.name, weight=1, is_flattened=True)
+    pool = ChosenPool(name="", weight=1, draw=Draw.ROTATE, addresses=(address,), steps=())
+    step = Reason("alias_record", zone=alias.zone, host=alias.host.name)
+    return Choice(Draw.ALL, (pool,), line=None, rule=ALIAS_RECORD, steps=(step,))
+
+
+def lines_of_ips(hosts: Hosts, availability: Availability) -> frozenset[str]:
+    """The lines that decide which IP addresses of these flattened addresses a client gets."""
+    codes: set[str] = set()
+    for name, host in hosts.items():
+        codes.update(line for line, _ in availability.resolutions.of(host).results)
+        status = availability.addresses.get(name)
+        for _, ip_status in status.down_ips if status else ():
+            codes.update(code for code, _ in ip_status.lines)
+    return frozenset(line for code in codes for line in lines_in(code)) - {DEFAULT}
+
+
+def flatten(choice: Choice, hosts: Hosts, client_lines: Sequence[str], availability: Availability) -> Choice:
+    """The choice with the IP addresses for a client on these lines, the most specific first.
+
+    A host without IP addresses is left out. If nothing remains, the answer is NODATA, or SERVFAIL if a host has never
+    been resolved: resolvers would cache NODATA.
+    """
+    pools = []
+    ttls = []
+    is_unknown = False
+    for pool in choice.pools:
+        addresses = []
+        for address in pool.addresses:
+            if address.name not in hosts:
+                addresses.append(address)
+                continue
+            resolution = availability.resolutions.of(hosts[address.name])
+            result = resolution.on(client_lines)
+            if result is None:
+                is_unknown = True
+            elif ips := answered_ips(resolution, result, availability.addresses.get(address.name), client_lines):
+                addresses.append(address._replace(records=ips))
+                ttls.append(result.ttl)
+        if addresses:
+            pools.append(pool._replace(addresses=tuple(addresses)))
+    if choice.pools and not pools:
+        return replace(choice, draw=Draw.FAIL if is_unknown else Draw.EMPTY, pools=())
+    return replace(choice, pools=tuple(pools), ttl=min(ttls, default=None))
+
+
+def answered_ips(
+    resolution: Resolution, result: HostResult, status: Status | None, client_lines: Sequence[str]
+) -> tuple[str, ...]:
+    """The IP addresses of the client's `result` that are up. `status` is that of the address; an ALIAS has none.
+
+    An address can be chosen although it is down for the client, if nothing else is available. The client then gets the
+    working IP addresses of another line, or else its own: the checks may be wrong.
+    """
+    if status is None:
+        return result.ips if result.exists else ()
+    down = {ip for ip, ip_status in status.down_ips if not ip_status.on(client_lines).available}
+    # If the brake or an operator keeps the address up after NXDOMAIN, its last IP addresses stay too.
+    own_ips = result.ips if result.exists or status.on(client_lines).available else ()
+    if result.exists and not own_ips and status.on(client_lines).available:
+        return ()  # there is no record of this type for the line
+    others = [other.ips for _, other in reversed(resolution.results) if other.exists]
+    for candidates in (own_ips, *others):
+        if working := tuple([ip for ip in candidates if ip not in down]):
+            return working
+    return own_ips
