@@ -13,7 +13,8 @@ import pytest
 from tests.support.given import config, zone
 from tests.support.loopback_server import name_server
 from trunkline.control.diagnostics.parent_zone import Lookup, check_parent_ds
-from trunkline.documents.zones.keys import ZoneKeys, ds_text
+from trunkline.documents.zones.keys import ZoneKeys
+from trunkline.documents.zones.public_key import ds_text
 from trunkline.errors import NotFound
 from trunkline.results.diagnostics import ParentDs
 

@@ -11,7 +11,8 @@ from tests.support.given import config, domain, records, zone
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.zones import signing_schedule
-from trunkline.documents.zones.keys import SigningKey, ZoneKeys, ds_text
+from trunkline.documents.zones.keys import SigningKey, ZoneKeys
+from trunkline.documents.zones.public_key import ds_text
 from trunkline.documents.zones.signing_schedule import KEY_RETENTION_SECONDS, schedule
 
 SIGNED = zone("example.com", records("ns1", "A", "192.0.2.53", ttl=3600), ttl=60, dnssec=True)

@@ -15,7 +15,8 @@ from tests.support.waiting import wait_until
 from trunkline.control.diagnostics.parent_zone import Lookup
 from trunkline.control.dnssec import signing_status
 from trunkline.control.logs import history
-from trunkline.documents.zones.keys import ZoneKeys, ds_text
+from trunkline.documents.zones.keys import ZoneKeys
+from trunkline.documents.zones.public_key import ds_text
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError
 from trunkline.node.loops.signing_keys import new_key

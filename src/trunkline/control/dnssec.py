@@ -11,7 +11,8 @@ from trunkline.control.diagnostics import parent_zone
 from trunkline.control.documents.change import Change, Draft
 from trunkline.documents.config import Config
 from trunkline.documents.dns_name import text_to_wire
-from trunkline.documents.zones.keys import ZoneKeys, ds_text
+from trunkline.documents.zones.keys import ZoneKeys
+from trunkline.documents.zones.public_key import ds_text
 from trunkline.documents.zones.signing_schedule import ds_from, longest_ttl
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError, Problem

@@ -2,29 +2,19 @@
 
 from __future__ import annotations
 
-import hashlib
-import struct
-from base64 import b64encode
 from typing import Annotated, ClassVar
 
 from pydantic import ConfigDict, Field, StringConstraints
 
 from trunkline.documents.dns_name import DomainName
 from trunkline.documents.document import Document, Part
+from trunkline.documents.zones.public_key import ENTRY_POINT, SHA256, ZONE_KEY, PublicKey
 
-FLAGS = 257
+FLAGS = ZONE_KEY | ENTRY_POINT
 """A key that signs the whole zone and may have a DS record (RFC 4034 section 2.1)."""
-
-PROTOCOL = 3
 
 ALGORITHM = 13
 """ECDSA P-256 with SHA-256 (RFC 6605)."""
-
-SHA256 = 2
-"""The digest type of the DS records that are shown (RFC 4509)."""
-
-_DIGESTS = {1: "sha1", SHA256: "sha256", 4: "sha384"}
-"""Digest types of DS records that a parent may have."""
 
 _SECRET = ConfigDict(hide_input_in_errors=True)
 
@@ -45,34 +35,28 @@ class SigningKey(Part):
     ends: float | None = Field(None, description="when a replaced key is deleted, in seconds since the epoch")
 
     @property
+    def public_key(self) -> PublicKey:
+        """The part that is published."""
+        return PublicKey.of(FLAGS, ALGORITHM, bytes.fromhex(self.public))
+
+    @property
     def dnskey(self) -> bytes:
         """The data of its DNSKEY record."""
-        return struct.pack("!HBB", FLAGS, PROTOCOL, ALGORITHM) + bytes.fromhex(self.public)
+        return self.public_key.data
 
     @property
     def dnskey_text(self) -> str:
         """The data of its DNSKEY record in zone file notation."""
-        return f"{FLAGS} {PROTOCOL} {ALGORITHM} {b64encode(bytes.fromhex(self.public)).decode()}"
+        return self.public_key.text
 
     @property
     def tag(self) -> int:
         """The key tag (RFC 4034 appendix B)."""
-        data = self.dnskey
-        total = sum(int.from_bytes(data[offset : offset + 2]) for offset in range(0, len(data), 2))
-        return (total + (total >> 16)) & 0xFFFF
+        return self.public_key.tag
 
     def ds(self, origin: bytes, digest_type: int = SHA256) -> bytes | None:
         """The data of its DS record for a zone with this name in wire format; None for an unknown digest type."""
-        if digest_type not in _DIGESTS:
-            return None
-        digest = hashlib.new(_DIGESTS[digest_type], origin + self.dnskey, usedforsecurity=False).digest()
-        return struct.pack("!HBB", self.tag, ALGORITHM, digest_type) + digest
-
-
-def ds_text(data: bytes) -> str:
-    """The data of a DS record in zone file notation."""
-    tag, algorithm, digest_type = struct.unpack("!HBB", data[:4])
-    return f"{tag} {algorithm} {digest_type} {data[4:].hex().upper()}"
+        return self.public_key.ds(origin, digest_type)
 
 
 class ZoneKeys(Document):
