@@ -100,6 +100,7 @@ PERMISSIONS: list[tuple[str, str, Any, set[Role]]] = [
     ("POST", "/v1/apply", {"settings": [{"name": "global", "remark": "newer"}]}, {Role.ADMIN}),
     ("POST", "/v1/cookies/roll", None, {Role.ADMIN}),
     ("POST", "/v1/zones/none.example/dnssec/roll", None, WRITERS),
+    ("POST", "/v1/zones/none.example/dnssec/move", None, WRITERS),
     ("POST", "/v1/zones/none.example/dnssec/retire", None, WRITERS),
     ("POST", "/v1/zones/none.example/retransfer", None, WRITERS),
     ("POST", "/v1/tokens", {"name": "another", "role": "viewer"}, {Role.ADMIN}),

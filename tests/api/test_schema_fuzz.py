@@ -62,6 +62,7 @@ CHECKS = (
 TALKS_TO_OTHERS = (
     "/v1/zones/{name}/delegation",
     "/v1/zones/{name}/dnssec/parent",
+    "/v1/zones/{name}/dnssec/move",
     "/v1/zones/{name}/dnssec/retire",
     "/v1/contact_groups/test",
     "/v1/contact_groups/{name}/test",

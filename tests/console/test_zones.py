@@ -80,6 +80,26 @@ def test_a_signed_zone_shows_the_ds_record_for_its_parent(open_page: Open, conso
     expect(page.get_by_role("button", name="Retire the old key")).to_be_visible()
 
 
+def test_a_move_is_set_up_with_pasted_keys_and_ended(open_page: Open, console: TutorialConsole) -> None:
+    page = open_page(ZONE)
+    page.get_by_role("button", name="Move from or to another provider").click()
+    page.get_by_label("Name servers of the other provider").fill("ns1.old.example, ns2.old.example")
+    keys = page.get_by_label("DNSKEY records of the other provider")
+    keys.fill("Private-key-format: v1.3")
+    page.get_by_role("button", name="Add to the draft").click()
+    expect(page.get_by_text("this is a private key")).to_be_visible()
+    keys.fill(f"example.com. 3600 IN DNSKEY 256 3 13 (\n{'A' * 43}\n{'A' * 43}== ) ; ZSK")
+    page.get_by_role("button", name="Add to the draft").click()
+    apply(page)
+    expect(page.get_by_text("Moving in from ns1.old.example, ns2.old.example.")).to_be_visible()
+    expect(page.get_by_text("Also published: key 1037 of the other provider.")).to_be_visible()
+    expect(page.get_by_role("button", name="Check the move")).to_be_visible()
+    expect(page.get_by_role("button", name="Add a new key")).to_be_hidden()
+    page.get_by_role("button", name="End the move").click()
+    page.get_by_role("button", name="Review and apply").click()
+    expect(page.get_by_role("dialog")).to_contain_text("the move is not finished")
+
+
 def test_concurrent_edits_of_a_zone_conflict_and_keep_the_input(open_page: Open, console: TutorialConsole) -> None:
     one = open_page(ZONE)
     other = open_page(ZONE)

@@ -114,7 +114,7 @@ CASES: list[tuple[str, list[Document], str]] = [
     ("a DS record of the zone itself", [zone("example.com", records("@", "DS", f"1 13 2 {'0a' * 32}"))],
      "records.1: the zone contains DNSSEC records (DS)"),
     ("DNSSEC records in a zone that is signed here", [zone("example.com", records("@", "DNSKEY", KEY), dnssec=True)],
-     "records.1: trunkline signs the zone, so these DNSSEC records (DNSKEY) are not served (delete them)"),
+     "records.1: trunkline signs the zone, so these DNSSEC records (DNSKEY) are not served (delete them once"),
     ("a zone that is no longer signed", [HOME, keys("example.com")],
      "zone example.com: dnssec: the zone is no longer signed: as long as its parent has a DS record, validating"),
     ("a DS record without a delegation", [zone("example.com", records("a", "DS", DS), dnssec=True)],

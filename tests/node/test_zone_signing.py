@@ -16,6 +16,7 @@ from trunkline.control.diagnostics.parent_zone import Lookup
 from trunkline.control.dnssec import signing_status
 from trunkline.control.logs import history
 from trunkline.documents.zones.keys import ZoneKeys
+from trunkline.documents.zones.move import MoveProgress
 from trunkline.documents.zones.public_key import ds_text
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError
@@ -130,3 +131,15 @@ async def test_a_key_is_not_retired_without_an_answer_of_the_parent(tmp_path: Pa
         await roll_key(harness.node, NAME, why="")
         with pytest.raises(DocumentError, match="no server of the parent zone answers"):
             await retire_old_key(harness.node, NAME, nobody, why="")
+
+
+async def test_a_move_that_is_left_unfinished_is_a_problem_until_it_ends(tmp_path: Path) -> None:
+    harness = NodeHarness(tmp_path)
+    long_ago = MoveProgress(began=0.0, direction="in")
+    keys = ZoneKeys(name=NAME, keys=(new_key(0.0),), since=0.0, move=long_ago)
+    await harness.put(signed(move={"nameservers": "ns.old.example"}), keys)
+    async with harness.running():
+        (problem,) = await wait_until(lambda: harness.node.problems.present)
+        assert (problem.code, f"`trunkline dnssec {NAME}`" in problem.message) == ("move_overdue", True)
+        await harness.put(signed())
+        await wait_until(lambda: not harness.node.problems.present)

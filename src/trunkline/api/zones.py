@@ -12,10 +12,11 @@ from trunkline.api.change_request import Writing
 from trunkline.api.resources import name_in_path
 from trunkline.api.router import V1Router
 from trunkline.control.diagnostics.delegation import check_delegation
-from trunkline.control.diagnostics.parent_zone import Lookup, check_parent_ds
-from trunkline.control.dnssec import retire_old_key, roll_key, signing_status
+from trunkline.control.diagnostics.parent_zone import Lookup
+from trunkline.control.dnssec import check_parent, retire_old_key, roll_key, signing_status
 from trunkline.control.documents.apply import delete_dynamic_records
 from trunkline.control.lookup import read_parameter
+from trunkline.control.moves.check import check_move
 from trunkline.control.roles import OPERATORS, VIEWERS
 from trunkline.control.secondary.fetch import retransfer
 from trunkline.documents.ip_text import read_address
@@ -56,8 +57,19 @@ async def read_signing(node: ThisNode, name: str) -> ZoneSigningStatus:
 
 @router.add("GET /zones/{name:path}/dnssec/parent", VIEWERS, "The DS records of a zone's parent", tags=["dnssec"])
 async def read_parent_ds(node: ThisNode, name: str, lookup: Servers) -> ParentDs:
-    """Queries the servers of the parent zone, and compares their DS records with the zone's keys."""
-    return await check_parent_ds(node, name_in_path(name), lookup)
+    """Queries the servers of the parent zone, and compares their DS records with the zone's keys. For a zone that
+    moves, queries the other provider too, but begins no wait."""
+    return await check_parent(node, name_in_path(name), lookup)
+
+
+@router.add("POST /zones/{name:path}/dnssec/move", OPERATORS, "Check the move of a signed zone", tags=["dnssec"])
+async def post_move_check(request: Writing, name: str, lookup: Servers) -> ParentDs:
+    """Queries the servers of the parent zone and of the other provider, and returns the next step. Stores what is done,
+    so that each wait begins with the first check that sees its condition. 422 if the zone has no `move`."""
+    checked = await check_move(request.node, name_in_path(name), lookup, stores=True)
+    if checked.change:
+        await request.submit(checked.change)
+    return checked.result
 
 
 @router.add("POST /zones/{name:path}/dnssec/roll", OPERATORS, "Add a new key to a signed zone", tags=["dnssec"])

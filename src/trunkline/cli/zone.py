@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from contextlib import suppress
 from typing import Annotated
 
 import typer
@@ -13,10 +15,11 @@ from trunkline.cli.kinds import names_of
 from trunkline.cli.options import Reason
 from trunkline.cli.output import Output, format_time, grid, table
 from trunkline.cli.session import Session, create_group
+from trunkline.errors import Forbidden
 from trunkline.reasons.shell import shell_word
-from trunkline.results.diagnostics import Delegation, ParentDs
+from trunkline.results.diagnostics import Delegation, MoveCheck, ParentDs
 from trunkline.results.documents import Retransferred
-from trunkline.results.security import ZoneSigningStatus
+from trunkline.results.security import MoveStatus, ZoneSigningStatus
 
 ACTIONS = ("roll", "retire")
 
@@ -42,7 +45,8 @@ def dnssec(
     port: Port = 53,
 ) -> None:
     """Show the DS record of a signed zone, whether its parent has it, and the next step; exit code 11 if resolvers
-    reject the zone's answers.
+    reject the zone's answers. For a zone that moves from or to another provider, also check that provider's keys, and
+    keep track of the waits.
 
     For example: trunkline dnssec example.com
     """
@@ -60,11 +64,19 @@ def dnssec(
         raise typer.BadParameter(f"--reason needs an action: trunkline dnssec roll {shell_word(zone)} --reason '…'")
     else:
         signing = session.client.dnssec(zone)
-        at_parent = session.client.parent_ds(zone, **servers)
+        at_parent = _check_parent(session, signing, servers)
         body = session.client.json_of(signing) | {"parent": at_parent}
         session.print(body, _render_signing(signing, at_parent))
         if at_parent.ds and not at_parent.in_order:
             raise typer.Exit(TEST_FAILED)
+
+
+def _check_parent(session: Session, signing: ZoneSigningStatus, servers: Mapping[str, str | int | None]) -> ParentDs:
+    """The check of a move is stored if the token may write."""
+    if signing.move:
+        with suppress(Forbidden):
+            return session.client.check_move(signing.zone, **servers)
+    return session.client.parent_ds(signing.zone, **servers)
 
 
 def _read_action_and_zone(words: list[str]) -> tuple[str, str]:
@@ -88,11 +100,30 @@ def _render_signing(signing: ZoneSigningStatus, at_parent: ParentDs | None = Non
         yield ""
         summary = f"{key.tag}, created {format_time(key.made)}{ends}"
         yield grid([("key", summary), ("DS", key.ds), ("DNSKEY", key.dnskey)])
+    if signing.move:
+        yield ""
+        yield from _render_move(signing.move, at_parent.move if at_parent else None)
     yield ""
     next_step = at_parent.next if at_parent and at_parent.next else signing.because
     yield f"next: {next_step}"
+    if at_parent and at_parent.move:
+        yield from (f"  {record}" for record in at_parent.move.records)
     if at_parent:
         yield Text.assemble("at the parent: ", (at_parent.because, "green" if at_parent.in_order else "red"))
+
+
+def _render_move(move: MoveStatus, check: MoveCheck | None) -> Output:
+    way = "in from" if move.direction == "in" else "out to"
+    since = f", since {format_time(move.since)}" if move.since else ""
+    tags = ", ".join(str(key.tag) for key in move.keys)
+    rows: list[tuple[str, str | Text]] = [
+        ("move", f"{way} {', '.join(move.nameservers)}{since}"),
+        ("other keys", tags or "none"),
+    ]
+    if check:
+        rows += [("seen", note.because) for note in check.observed]
+        rows += [("warning", Text(note.because, "yellow")) for note in check.warnings]
+    yield grid(rows)
 
 
 def check_zone(

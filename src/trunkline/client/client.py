@@ -132,6 +132,13 @@ class Client(DocumentClient):
         """The DS records at the zone's parent. It takes `resolver`, `parent` and `port`, like `delegation`."""
         return self.read(ParentDs, "GET", f"{path_of('zone', zone)}/dnssec/parent", servers)
 
+    def check_move(self, zone: str, **servers: str | int | None) -> ParentDs:
+        """The next step of a zone's move, like `parent_ds`. It stores the progress, so that waits begin.
+
+        Raises DocumentError if the zone has no `move`.
+        """
+        return self.write(ParentDs, "POST", f"{path_of('zone', zone)}/dnssec/move", servers)
+
     def roll_key(self, zone: str, *, why: str = "") -> KeyAdded:
         """Adds a new key to a signed zone."""
         return self.write(KeyAdded, "POST", f"{path_of('zone', zone)}/dnssec/roll", {"why": why})

@@ -3,15 +3,19 @@
 from __future__ import annotations
 
 import time
+from dataclasses import replace
 from typing import NamedTuple
 
 import dns.rdataset
 
 from trunkline.control.diagnostics import parent_zone
+from trunkline.control.diagnostics.delegation import delegated_elsewhere
 from trunkline.control.documents.change import Change, Draft
+from trunkline.control.moves.check import check_move
 from trunkline.documents.config import Config
 from trunkline.documents.dns_name import text_to_wire
 from trunkline.documents.zones.keys import ZoneKeys
+from trunkline.documents.zones.move_rules import other_keys
 from trunkline.documents.zones.public_key import ds_text
 from trunkline.documents.zones.signing_schedule import ds_from, longest_ttl
 from trunkline.documents.zones.zone import Zone
@@ -19,11 +23,9 @@ from trunkline.errors import DocumentError, Problem
 from trunkline.node.loops.signing_keys import new_key
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
-from trunkline.results.security import KeyStatus, ZoneSigningStatus
+from trunkline.results.diagnostics import ParentDs
+from trunkline.results.security import KeyStatus, MoveStatus, OtherKey, ZoneSigningStatus
 from trunkline.runtime.threads import off_loop
-
-DEFAULT_DS_TTL = 86_400
-"""The TTL of a DS record that the parent has deleted, if the real TTL is unknown. Most parents use this value."""
 
 
 class Retirement(NamedTuple):
@@ -48,17 +50,42 @@ def signing_status(node: Node, name: str) -> ZoneSigningStatus:
         KeyStatus(key.tag, key.made, ds_text(key.ds(origin) or b""), key.dnskey_text, key.ends) for key in keys.keys
     )
     ds_allowed_from = ds_from(keys, zone, config)
-    return ZoneSigningStatus(name, True, keys.since, ds_allowed_from, key_statuses, str(next_step), next_step)
+    move = _move_status(zone, keys)
+    return ZoneSigningStatus(name, True, keys.since, ds_allowed_from, key_statuses, str(next_step), next_step, move)
+
+
+def _move_status(zone: Zone, keys: ZoneKeys) -> MoveStatus | None:
+    if zone.move is None:
+        return None
+    published = tuple(OtherKey(key.tag, key.text) for key in other_keys(zone, keys))
+    return MoveStatus(zone.move.direction, zone.move.nameservers, published, keys.move.began if keys.move else None)
+
+
+async def check_parent(node: Node, name: str, lookup: parent_zone.Lookup) -> ParentDs:
+    """The DS records at the parent, and the next step; for a zone that moves, the whole check. Raises NotFound."""
+    zone = parent_zone.hosted_zone(node.config, name)
+    if zone.move:
+        checked = await check_move(node, name, lookup, stores=False)
+        return checked.result
+    result = await parent_zone.check_parent_ds(node, name, lookup)
+    if result.ds and not result.in_order and (nameservers := await delegated_elsewhere(zone, lookup)):
+        step = Reason("move_begin", names=nameservers)
+        reason = Reason("parent_ds_of_other_servers")
+        return replace(result, because=str(reason), reason=reason, next=str(step), next_reason=step)
+    return result
 
 
 def roll_key(name: str) -> Change:
     """Adds a new key, so that the zone is signed with both.
 
-    The change is refused with NotFound, or with DocumentError if the zone is not signed or still has an old key.
+    The change is refused with NotFound, or with DocumentError if the zone is not signed, still has an old key, or is
+    moving.
     """
 
     def derive(present: Config) -> Draft:
         keys = _signed_with(present, name)
+        if present.zones[name].move:
+            raise _refusal(name, Reason("roll_during_move", name=name))
         oldest = keys.keys[0]
         if len(keys.keys) > 1 and oldest.ends:
             raise _refusal(name, Reason("key_ends", tag=oldest.tag, at=oldest.ends))
@@ -89,7 +116,7 @@ async def retire_old_key(node: Node, name: str, lookup: parent_zone.Lookup) -> R
     config = node.config
     zone = parent_zone.hosted_zone(config, name)
     zone_ttl = await off_loop(lambda: longest_ttl(zone, config), len(config.access_domains))
-    ds_ttl = max((ds_set.ttl for ds_set in ds_sets if ds_set), default=DEFAULT_DS_TTL)
+    ds_ttl = max((ds_set.ttl for ds_set in ds_sets if ds_set), default=parent_zone.DEFAULT_DS_TTL)
     ends = time.time() + max(zone_ttl, ds_ttl)
 
     def derive(present: Config) -> Draft:

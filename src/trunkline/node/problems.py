@@ -45,7 +45,10 @@ DNS_PROXY = "dns_proxy"
 HOSTS_UNRESOLVED = "hosts_unresolved"
 """The code for flattened host names that cannot be resolved."""
 
-SHARED = frozenset({ROLLOUT, CLOCKS, CANNOT_CHECK, LOCATIONS_SILENT, LOCATIONS_CUT_OFF, HOSTS_UNRESOLVED})
+MOVE_OVERDUE = "move_overdue"
+"""The code for signed zones whose move from or to another provider was never finished."""
+
+SHARED = frozenset({ROLLOUT, CLOCKS, CANNOT_CHECK, LOCATIONS_SILENT, LOCATIONS_CUT_OFF, HOSTS_UNRESOLVED, MOVE_OVERDUE})
 """Problems that several nodes have at the same time. Only one node sends the alert."""
 
 ALERT_DELAYS = {LOCATIONS_SILENT: 55.0}

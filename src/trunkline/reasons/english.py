@@ -8,6 +8,7 @@ from trunkline.reasons.english_alerts import ALERTS
 from trunkline.reasons.english_errors import ERRORS
 from trunkline.reasons.english_file_problems import FILE_PROBLEMS
 from trunkline.reasons.english_hosts import HOSTS
+from trunkline.reasons.english_moves import MOVES
 from trunkline.reasons.english_problems import PROBLEMS
 from trunkline.reasons.english_traffic import TRAFFIC
 from trunkline.reasons.english_xdp import XDP
@@ -21,6 +22,7 @@ TEMPLATES: Mapping[str, str] = {
     **TRAFFIC,
     **XDP,
     **ZONES,
+    **MOVES,
     **ALERTS,
     # General
     "text": "{text}",

@@ -50,7 +50,8 @@ ZONES: Mapping[str, str] = {
     "keys_changed": "the keys have been changed meanwhile | try again",
     # The DS records at the parent
     "parent_with_other_ds": "no DS record at the parent matches a key of the zone, so validating resolvers answer "
-    "SERVFAIL | have the registrar replace them: `trunkline dnssec {name}` shows the right one",
+    "SERVFAIL | have the registrar replace them: `trunkline dnssec {name}` shows the right one; but if another "
+    "provider still serves the zone, keep them, and set move in its configuration",
     "parent_has_ds": "the parent has the DS record of key {tags:, }",
     "parent_lacks_ds": "the parent has no DS record, so resolvers do not validate the zone",
     "parent_without_ds": "the parent has no DS record",
@@ -75,7 +76,7 @@ ZONES: Mapping[str, str] = {
     "zone_transfer_unusable": "zone {zone} with serial {serial} from {server} cannot be used: {cause}; it is answered "
     "from the last records",
     "zone_signed_at_primary": "zone {zone} from {server} is signed, and this node's answers would lack its signatures "
-    "| transfer the unsigned zone, or let trunkline sign it: set dnssec to true, and replace the DS record",
+    "| transfer the unsigned zone, or let trunkline sign it: set dnssec to true, and set move",
     "zones_not_transferred": "{causes:; }[; and {more:,} more zones]",
     "zone_changed_meanwhile": "zone {zone} was changed during its transfer",
     "problem_of_record": "{place}: {problem}",

@@ -171,11 +171,34 @@ class Delegation:
 
 
 @dataclass(frozen=True)
+class MoveNote:
+    """One thing that the check of a move has found, as a sentence and as data."""
+
+    because: str
+    reason: Reason
+
+
+@dataclass(frozen=True)
+class MoveCheck:
+    """The details of a move's next step.
+
+    `records` are those that the step is about, in zone file notation. If the step is a wait, `wait_until` is its end in
+    seconds since the epoch. `observed` says what the servers of the parent and of the other provider have.
+    """
+
+    records: tuple[str, ...]
+    wait_until: float | None
+    observed: tuple[MoveNote, ...]
+    warnings: tuple[MoveNote, ...]
+
+
+@dataclass(frozen=True)
 class ParentDs:
     """The DS records of a zone at its parent: the data of each, and their TTL.
 
     `in_order` says that validating resolvers accept the zone's answers, with or without DS records. `next` is the
     operator's next step as a sentence, and `next_reason` as data. Both are None if no server of the parent answered.
+    `move` is only for a zone that moves from or to another provider.
     """
 
     zone: str
@@ -186,3 +209,4 @@ class ParentDs:
     ttl: int | None = None
     next: str | None = None
     next_reason: Reason | None = None
+    move: MoveCheck | None = None

@@ -49,6 +49,27 @@ class KeyStatus:
 
 
 @dataclass(frozen=True)
+class OtherKey:
+    """A key of another provider: its tag, and the data of its DNSKEY record."""
+
+    tag: int
+    dnskey: str
+
+
+@dataclass(frozen=True)
+class MoveStatus:
+    """The move of a signed zone: `in` from another provider, or `out` to it.
+
+    `keys` are published beside the zone's own. `since` is when the move began, in seconds since the epoch.
+    """
+
+    direction: str
+    nameservers: tuple[str, ...]
+    keys: tuple[OtherKey, ...]
+    since: float | None
+
+
+@dataclass(frozen=True)
 class ZoneSigningStatus:
     """Whether a zone is signed, since when, its keys from the oldest to the newest, and the next step.
 
@@ -62,6 +83,7 @@ class ZoneSigningStatus:
     keys: tuple[KeyStatus, ...]
     because: str
     reason: Reason
+    move: MoveStatus | None = None
 
 
 @dataclass(frozen=True)

@@ -15,6 +15,7 @@ from trunkline.documents.dns_name import to_wire
 from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.dnssec_records import asks_for_removal, replaced_types
 from trunkline.documents.zones.keys import SigningKey, ZoneKeys
+from trunkline.documents.zones.move_rules import other_keys
 from trunkline.documents.zones.records import Contents, ParsedRecordSet
 from trunkline.documents.zones.signing_schedule import dnskey_ttl
 from trunkline.documents.zones.zone import Zone, changed_names
@@ -96,7 +97,10 @@ def _with_soa(sets: Iterable[RecordSet], soa: RecordSet) -> tuple[RecordSet, ...
 def _signed(
     names: Mapping[bytes, tuple[RecordSet, ...]], zone: Zone, keys: ZoneKeys
 ) -> Mapping[bytes, tuple[RecordSet, ...]]:
-    """The records of a signed zone: with DNSKEY, CDS and CDNSKEY, and without the types that the engine creates."""
+    """The records of a signed zone: with DNSKEY, CDS and CDNSKEY, and without the types that the engine creates.
+
+    A zone that moves has the other provider's keys too. It has no CDS and CDNSKEY records, because a parent that reads
+    them would delete the other provider's DS record."""
     origin = to_wire(zone.contents.origin)
     ttl = dnskey_ttl(zone)
     if replaced := replaced_types(zone.contents):
@@ -105,9 +109,10 @@ def _signed(
             removed_types = replaced if name == origin else replaced - {RdataType.DS}  # delegations keep their DS
             remaining[name] = tuple(record_set for record_set in sets if record_set.type not in removed_types)
         names = {name: sets for name, sets in remaining.items() if sets}
-    key_sets = [RecordSet(int(RdataType.DNSKEY), ttl, tuple(key.dnskey for key in keys.keys))]
+    public_keys = (*(key.public_key for key in keys.keys), *other_keys(zone, keys))
+    key_sets = [RecordSet(int(RdataType.DNSKEY), ttl, tuple(key.data for key in public_keys))]
     announced = keys.announced
-    if announced and not asks_for_removal(zone.contents):
+    if announced and not zone.move and not asks_for_removal(zone.contents):
         key_sets.append(RecordSet(int(RdataType.CDS), ttl, (announced.ds(origin) or b"",)))
         key_sets.append(RecordSet(int(RdataType.CDNSKEY), ttl, (announced.dnskey,)))
     return with_changes(names, {origin: (*names[origin], *key_sets)})

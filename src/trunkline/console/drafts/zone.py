@@ -8,6 +8,7 @@ from dataclasses import asdict, dataclass, replace
 from typing import Any
 
 from trunkline.client import Json
+from trunkline.documents.zones.move import Move
 from trunkline.documents.zones.zone import RecordSet, Zone
 from trunkline.errors import DocumentError, Problem
 
@@ -208,17 +209,28 @@ class ZoneDraft:
         """The row of the node's record set with that name and type."""
         return next((row for row in self.rows if row.before and _key(row.before) == _key(record)), None)
 
+    @property
+    def move(self) -> Move | None:
+        """The field `move`, which a form has validated and written as JSON."""
+        return Move.model_validate_json(self.fields["move"]) if self.fields["move"] else None
+
+    def with_move(self, move: Move | None) -> ZoneDraft:
+        """The draft with this move, or without one. A zone that moves is signed."""
+        dnssec = SIGNED if move else self.fields["dnssec"]
+        return replace(self, fields={**self.fields, "move": _move_text(move), "dnssec": dnssec})
+
     def document(self) -> dict[str, Any]:
         """The changed zone as a document. Fields that have no inputs stay as they are."""
         values: dict[str, Any] = {field: as_number(text) for field, text in self.fields.items() if text.strip()}
         records = [row.after.record() for row in self.rows if row.after]
         texts = {"remark": self.fields["remark"], "dnssec": self.fields["dnssec"] == SIGNED}
+        move = self.move.model_dump(mode="json") if self.move else None
         servers = {field: read_servers(self.fields[field]) for field in ("primaries", "secondaries")}
         replaced = {*self.fields, "records"}
         if not any(servers.values()):
             replaced.add("tsig")  # a key without servers is not valid
         untouched = self.zone.model_dump(mode="json", exclude=replaced)
-        return {**untouched, **values, **texts, **servers, "records": records}
+        return {**untouched, **values, **texts, **servers, "move": move, "records": records}
 
     def locate(self, problem: Problem) -> tuple[int, str] | None:
         """Row number and field of a problem in `document()`; None for problems of the zone itself."""
@@ -288,7 +300,11 @@ def absolute(name: str, zone: str) -> str:
 def _fields_of(zone: Zone) -> dict[str, str]:
     texts = {"ttl": str(zone.ttl), "min_ttl": str(zone.min_ttl), "remark": zone.remark}
     servers = {"primaries": ", ".join(zone.primaries), "secondaries": ", ".join(zone.secondaries)}
-    return {**texts, "dnssec": SIGNED if zone.dnssec else "", **servers}
+    return {**texts, "dnssec": SIGNED if zone.dnssec else "", "move": _move_text(zone.move), **servers}
+
+
+def _move_text(move: Move | None) -> str:
+    return move.model_dump_json() if move else ""
 
 
 def read_servers(text: str) -> list[str]:

@@ -4,6 +4,7 @@ from trunkline.console.locale_zh.alerts import ALERT_REASONS
 from trunkline.console.locale_zh.errors import ERRORS
 from trunkline.console.locale_zh.file_problems import FILE_PROBLEMS
 from trunkline.console.locale_zh.hosts import HOST_REASONS
+from trunkline.console.locale_zh.moves import MOVE_REASONS
 from trunkline.console.locale_zh.problems import PROBLEMS
 from trunkline.console.locale_zh.traffic import TRAFFIC_REASONS
 from trunkline.console.locale_zh.xdp import XDP_REASONS
@@ -40,6 +41,7 @@ REASONS_OF_NODES = {
     "the lines of locations": "探测点所在的线路有变化",
     "the fastest members": "最快的成员有变化",
     "keys of signed zones": "已签名区域的密钥",
+    "progress of a move": "迁移进度",
     "a node joined": "有节点加入",
     "a node was upgraded": "有节点已升级",
     "a node was downgraded": "有节点已降级",
@@ -57,6 +59,7 @@ REASONS = {
     **TRAFFIC_REASONS,
     **XDP_REASONS,
     **ZONE_REASONS,
+    **MOVE_REASONS,
     **ALERT_REASONS,
     # General
     "text": "{text}",

@@ -100,7 +100,7 @@ ZONE_REASONS = {
     "old_ds_needed": "父域仍有密钥 {old} 的 DS 记录 | 请域名注册商替换为密钥 {new} 的，完成后重试",
     "keys_changed": "密钥已被他人修改 | 请重试",
     # The DS records at the parent
-    "parent_with_other_ds": "父域的 DS 记录与区域的密钥都不符，因此校验 DNSSEC 的递归解析器返回 SERVFAIL | 请域名注册商替换，`trunkline dnssec {name}` 会给出正确的记录",
+    "parent_with_other_ds": "父域的 DS 记录与区域的密钥都不符，因此校验 DNSSEC 的递归解析器返回 SERVFAIL | 请域名注册商替换，`trunkline dnssec {name}` 会给出正确的记录；但如果区域仍由其他服务商解析，请保留这些记录，并在区域的配置中设置 move",
     "parent_has_ds": "父域有密钥 {tags:、} 的 DS 记录",
     "parent_lacks_ds": "父域没有 DS 记录，因此递归解析器不会校验该区域",
     "parent_without_ds": "父域没有 DS 记录",
@@ -117,7 +117,7 @@ ZONE_REASONS = {
     "zone_not_transferred": "无法传送区域 {zone}：{causes:；}；继续用上次的记录应答，并会重试",
     "zone_never_transferred": "区域 {zone} 尚未传送成功：{causes:；}；在此之前拒绝对该区域的查询，并会重试",
     "zone_transfer_unusable": "来自 {server}、序列号为 {serial} 的区域 {zone} 无法使用：{cause}；继续用上次的记录应答",
-    "zone_signed_at_primary": "来自 {server} 的区域 {zone} 已签名，而本节点的应答不会带有这些签名 | 请传送未签名的区域，或由 trunkline 签名：将 dnssec 设为 true，并替换 DS 记录",
+    "zone_signed_at_primary": "来自 {server} 的区域 {zone} 已签名，而本节点的应答不会带有这些签名 | 请传送未签名的区域，或由 trunkline 签名：将 dnssec 设为 true，并设置 move",
     "zones_not_transferred": "{causes:；}[；另有 {more:,} 个区域]",
     "zone_changed_meanwhile": "区域 {zone} 在传送期间被修改",
     "problem_of_record": "{place}：{problem}",

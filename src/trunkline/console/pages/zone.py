@@ -20,7 +20,14 @@ from trunkline.console.parts.widgets import Text, focus, upload_button
 from trunkline.console.previews.confirm import confirm_by_name, confirm_write
 from trunkline.console.unsaved_input import leave_page
 from trunkline.console.zone.import_dialog import ask_whether_whole
-from trunkline.console.zone.sections import DynamicRecords, SigningSection, draw_unconfirmed, is_only_updated
+from trunkline.console.zone.move import ask_for_move
+from trunkline.console.zone.sections import (
+    DynamicRecords,
+    SigningActions,
+    SigningSection,
+    draw_unconfirmed,
+    is_only_updated,
+)
 from trunkline.console.zone.table import RecordTable, RowActions
 from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain
 from trunkline.documents.reading.decode import decode_text
@@ -62,9 +69,8 @@ class _ZonePage:
             actions = RowActions(self._save_row, self._delete_row, self._undo_row)
             self._table = RecordTable(self._t, actions, self._access_domain_updates.request, may_write=self._may_edit)
         self._dynamic = DynamicRecords(ctx, self._draft.zone)
-        self._signing = SigningSection(
-            ctx, self._draft.name, lambda on: self._change_field("dnssec", SIGNED if on else ""), on=self._is_signed
-        )
+        signing_actions = SigningActions(self._switch_signing, self._edit_move, self._end_move)
+        self._signing = SigningSection(ctx, self._draft.name, signing_actions, on=self._is_signed)
         draft_actions = DraftActions(lambda: self._apply(), self._discard, self._move_to_new_version)
         self._bar = DraftBar(self._t, draft_actions, "below-content")
         self._conflict = self._conflict_text(conflicts)
@@ -74,6 +80,17 @@ class _ZonePage:
     @property
     def _is_signed(self) -> bool:
         return self._draft.fields["dnssec"] == SIGNED
+
+    def _switch_signing(self, on: bool) -> None:
+        self._change_field("dnssec", SIGNED if on else "")
+
+    async def _edit_move(self) -> None:
+        if move := await ask_for_move(self._ctx, self._draft.name, self._draft.move):
+            self._replace_draft(self._draft.with_move(move))
+
+    def _end_move(self) -> None:
+        self._replace_draft(self._draft.with_move(None))
+        self._focus()
 
     def _take_saved(self, saved: Json | None) -> None:
         """Called when another tab of this browser changes the draft."""
@@ -189,6 +206,7 @@ class _ZonePage:
 
     def _show(self) -> None:
         self._table.show(self._draft, self._access_domains)
+        self._signing.show_move_buttons(has_move=bool(self._draft.fields["move"]))
         self._show_bar()
 
     def _show_bar(self) -> None:

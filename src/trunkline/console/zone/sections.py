@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from functools import partial
+from typing import NamedTuple
 
 from nicegui import ui
 
@@ -14,19 +15,25 @@ from trunkline.console.parts.data_table import Cell, DataTable
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text, copy_button, panel, row_button
 from trunkline.console.previews.confirm import confirm_action
+from trunkline.console.zone.move import draw_move_check, draw_move_status
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import NotFound, TrunklineError
-from trunkline.results.security import KeyStatus, ZoneSigningStatus
+from trunkline.results.security import KeyStatus, MoveStatus, ZoneSigningStatus
 from trunkline.results.status import ZoneStatus
 
 
+class SigningActions(NamedTuple):
+    """What the DNSSEC section changes in the page's draft. `switch` gets whether the zone is to be signed."""
+
+    switch: Callable[[bool], None]
+    edit_move: Callable[[], Awaitable[None]]
+    end_move: Callable[[], None]
+
+
 class SigningSection(RefreshTask):
-    """The DNSSEC section: the DS record for the registrar, and key rollover.
+    """The DNSSEC section: the DS record for the registrar, key rollover, and moves between providers."""
 
-    The switch for signing belongs to the page's draft; `on_switch` is called with its new value.
-    """
-
-    def __init__(self, ctx: PageContext, zone: str, on_switch: Callable[[bool], None], *, on: bool) -> None:
+    def __init__(self, ctx: PageContext, zone: str, actions: SigningActions, *, on: bool) -> None:
         super().__init__(self._read)
         self._ctx = ctx
         self._t = ctx.t
@@ -34,36 +41,52 @@ class SigningSection(RefreshTask):
         self._may_write = ctx.may_change(Zone.kind)
         self._shown: ZoneSigningStatus | None = None
         with panel("DNSSEC"):
-            self.switch = ui.switch(self._t("Sign this zone"), value=on, on_change=lambda event: on_switch(event.value))
+            self.switch = ui.switch(
+                self._t("Sign this zone"), value=on, on_change=lambda event: actions.switch(event.value)
+            )
             self.switch.set_enabled(self._may_write)
             self._body = ui.element("div")
             with ui.element("div").props("role=status"):
                 self._parent = Text("p")
                 self._step = Text("p")
+            self._move_check = ui.element("div")
+            with ui.row().classes("actions") as move_buttons:
+                self._edit_move = ui.button(on_click=actions.edit_move).props("flat")
+                self._end_move = ui.button(self._t("End the move"), on_click=actions.end_move).props("flat")
+            move_buttons.set_visibility(self._may_write)
+
+    def show_move_buttons(self, *, has_move: bool) -> None:
+        """Shows the buttons for a draft with or without a move."""
+        self._edit_move.set_text(self._t("Edit the move") if has_move else self._t("Move from or to another provider"))
+        self._end_move.set_visibility(has_move)
 
     async def _read(self) -> None:
         status = None
         with suppress(NotFound):  # the zone is deleted
             status = await self._ctx.call(self._ctx.client.dnssec, self._zone)
         if status != self._shown:
+            if _move_of(status) != _move_of(self._shown):
+                self._clear_check()
             self._shown = status
             with self._body.clear():
                 self._draw(status)
 
     def _draw(self, status: ZoneSigningStatus | None) -> None:
         if not status or not status.signed:
-            self._parent.set_text("")
-            self._step.set_text("")
+            self._clear_check()
             return
+        if status.move:
+            draw_move_status(self._t, status.move)
         Text("p", self._t.reason(status.reason))
         keys = status.keys
         for key in keys:
             self._draw_key(key, is_old=key is not keys[-1])
         with ui.row().classes("actions"):
-            ui.button(self._t("Check the parent"), on_click=self._check_parent).props("flat")
-            if self._may_write and len(keys) == 1:
+            check = self._t("Check the move") if status.move else self._t("Check the parent")
+            ui.button(check, on_click=self._check_parent).props("flat")
+            if self._may_write and len(keys) == 1 and not status.move:
                 ui.button(self._t("Add a new key"), on_click=self._roll).props("flat")
-            elif self._may_write and not keys[0].ends:
+            elif self._may_write and len(keys) > 1 and not keys[0].ends:
                 ui.button(self._t("Retire the old key"), on_click=self._retire).props("flat")
 
     def _draw_key(self, key: KeyStatus, *, is_old: bool) -> None:
@@ -75,11 +98,27 @@ class SigningSection(RefreshTask):
             Text("summary", self._t("DNSKEY record, for registrars that ask for the key"))
             Text("p", key.dnskey, "mono answer")
 
+    def _clear_check(self) -> None:
+        self._parent.set_text("")
+        self._step.set_text("")
+        self._move_check.clear()
+
     async def _check_parent(self) -> None:
-        self._parent.set_text(self._t("Asking the parent …"))
+        is_moving = _move_of(self._shown) is not None
+        self._clear_check()
+        if is_moving:
+            self._parent.set_text(self._t("Querying the parent and the other provider …"))
+        else:
+            self._parent.set_text(self._t("Asking the parent …"))
+        client = self._ctx.client
         step = ""
         try:
-            parent = await self._ctx.call(self._ctx.client.parent_ds, self._zone)
+            parent = await self._ctx.call(
+                client.check_move if is_moving and self._may_write else client.parent_ds, self._zone
+            )
+            if parent.move:
+                with self._move_check.clear():
+                    draw_move_check(self._t, parent.move)
             text = self._t.reason(parent.reason)
             if parent.next_reason:
                 step = self._t("Next: {step}", step=self._t.reason(parent.next_reason))
@@ -95,6 +134,10 @@ class SigningSection(RefreshTask):
     async def _retire(self) -> None:
         if await self._ctx.try_call(self._ctx.client.retire_key, self._zone):
             self.request()
+
+
+def _move_of(status: ZoneSigningStatus | None) -> MoveStatus | None:
+    return status.move if status else None
 
 
 def draw_unconfirmed(ctx: PageContext, zone: str) -> RefreshTask:

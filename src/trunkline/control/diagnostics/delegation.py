@@ -6,7 +6,7 @@ Clients reach an access domain only if the delegation leads to our name servers.
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from ipaddress import ip_address
 
 import dns.exception
@@ -19,6 +19,7 @@ from dns.rdatatype import RdataType
 from trunkline.control.diagnostics import parent_zone
 from trunkline.documents.dns_name import to_text
 from trunkline.documents.zones.keys import ZoneKeys
+from trunkline.documents.zones.move_rules import listed_nameservers
 from trunkline.documents.zones.zone import Zone
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason, several
@@ -31,7 +32,7 @@ async def check_delegation(node: Node, name: str, lookup: parent_zone.Lookup) ->
     zone = parent_zone.hosted_zone(node.config, name)
     keys = parent_zone.keys_in_use(node.config, zone)
     delegated, parent_problems = await _delegation_of_parent(zone, keys, lookup)
-    listed = tuple(sorted(_servers_of_zone(zone)))
+    listed = tuple(listed_nameservers(zone))
     server_names = sorted({*delegated, *listed})
     servers = await asyncio.gather(*(_check_server(zone, server, lookup) for server in server_names))
     problems = [*parent_problems, *_differences(delegated, listed)]
@@ -40,6 +41,12 @@ async def check_delegation(node: Node, name: str, lookup: parent_zone.Lookup) ->
     ]
     reason = several(problems) if problems else Reason("delegation_complete", names=listed)
     return Delegation(zone.name, not problems, str(reason), reason, tuple(sorted(delegated)), listed, tuple(servers))
+
+
+async def delegated_elsewhere(zone: Zone, lookup: parent_zone.Lookup) -> tuple[str, ...]:
+    """The name servers that the parent delegates to, if the zone's NS records have none of them; otherwise empty."""
+    delegated, _ = await _delegation_of_parent(zone, None, lookup)
+    return tuple(sorted(delegated)) if delegated.isdisjoint(listed_nameservers(zone)) else ()
 
 
 async def _delegation_of_parent(
@@ -56,7 +63,7 @@ async def _delegation_of_parent(
             response = await lookup.query(address, origin, RdataType.NS)
         except (dns.exception.DNSException, OSError):
             continue
-        if delegated := _servers_in(response, origin):
+        if delegated := nameservers_in(response, origin):
             return delegated, await _ds_problems(zone, keys, address, lookup)
         if response.rcode() in (dns.rcode.NXDOMAIN, dns.rcode.NOERROR):
             return frozenset(), (Reason("parent_without_ns", name=zone.name),)
@@ -71,10 +78,12 @@ async def _ds_problems(
     if ds_records is None:
         return ()
     accepted, reason = parent_zone.judge([ds_records], keys)
+    if zone.move:  # replacing the DS records would break the zone at the other provider
+        reason = reason.with_remedy(Reason("move_next_step", name=zone.name))
     return () if accepted else (reason,)
 
 
-def _servers_in(response: dns.message.Message, origin: dns.name.Name) -> frozenset[str]:
+def nameservers_in(response: dns.message.Message, origin: dns.name.Name) -> frozenset[str]:
     """The NS targets: in the authority section of a referral, or in the answer section if the server has both zones."""
     sections = [*response.answer, *response.authority]
     return frozenset(
@@ -83,14 +92,6 @@ def _servers_in(response: dns.message.Message, origin: dns.name.Name) -> frozens
         if rrset.name == origin and rrset.rdtype is RdataType.NS
         for rdata in rrset
     )
-
-
-def _servers_of_zone(zone: Zone) -> Iterable[str]:
-    """The name servers in the zone's own NS records."""
-    records = zone.contents.sets.get(zone.contents.origin, {}).get(RdataType.NS)
-    if not records:
-        return []
-    return [to_text(dns.name.from_text(rdata.to_text())) for rdata in records.rdatas]
 
 
 def _differences(delegated: frozenset[str], listed: Sequence[str]) -> list[Reason]:
@@ -102,7 +103,7 @@ def _differences(delegated: frozenset[str], listed: Sequence[str]) -> list[Reaso
 
 async def _check_server(zone: Zone, server: str, lookup: parent_zone.Lookup) -> NameServer:
     """Queries each address of a name server. The first address that does not answer correctly decides the result."""
-    addresses = await _addresses_of(zone, server, lookup)
+    addresses = await addresses_of_server(zone, server, lookup)
     reason = Reason("nameserver_answers" if addresses else "nameserver_unresolved")
     serial = None
     for address in addresses:
@@ -118,7 +119,7 @@ async def _check_server(zone: Zone, server: str, lookup: parent_zone.Lookup) -> 
     return NameServer(server, addresses, reason.code == "nameserver_answers", str(reason), reason, serial)
 
 
-async def _addresses_of(zone: Zone, server: str, lookup: parent_zone.Lookup) -> tuple[str, ...]:
+async def addresses_of_server(zone: Zone, server: str, lookup: parent_zone.Lookup) -> tuple[str, ...]:
     """The addresses of a name server. Addresses in the zone itself are preferred: resolvers get them as glue."""
     name = dns.name.from_text(server)
     record_sets = zone.contents.sets.get(name, {})

@@ -35,6 +35,9 @@ from trunkline.runtime.threads import off_loop
 QUERY_TIMEOUT = 3.0
 """Seconds for one query."""
 
+DEFAULT_DS_TTL = 86_400
+"""The TTL of a DS record that the parent has deleted, if the real TTL is unknown. Most parents use this value."""
+
 
 @dataclass(frozen=True)
 class Lookup:
@@ -62,8 +65,10 @@ class Lookup:
                 addresses += [rdata.address for rdata in await self._resolver.resolve(name, kind)]
         return addresses
 
-    async def query(self, address: str, name: dns.name.Name, kind: RdataType) -> dns.message.Message:
-        query = dns.message.make_query(name, kind, use_edns=0)
+    async def query(
+        self, address: str, name: dns.name.Name, kind: RdataType, *, signed: bool = False
+    ) -> dns.message.Message:
+        query = dns.message.make_query(name, kind, use_edns=0, want_dnssec=signed)
         query.flags &= ~dns.flags.RD
         response, _ = await dns.asyncquery.udp_with_fallback(query, address, QUERY_TIMEOUT, self.port)
         return response
@@ -164,6 +169,8 @@ def signing_step(
     """
     if keys is None:
         return Reason("signing_begins" if zone.dnssec else "not_signed")
+    if zone.move:
+        return Reason("move_check", name=zone.name)
     old = keys.keys[:-1]
     new = keys.newest
     if old and old[0].ends:

@@ -20,13 +20,17 @@ from trunkline.reasons.reason import Reason
 _PARENT_SIGNALS = (RdataType.CDS, RdataType.CDNSKEY)
 
 
-def dnssec_problems(contents: Contents, *, signed: bool) -> FieldProblems:
+def dnssec_problems(contents: Contents, *, signed: bool, moving: bool = False) -> FieldProblems:
     """One problem for all DNSSEC records. If the node does not sign the zone, validating resolvers answer SERVFAIL for
-    missing signatures. If it does, it replaces the records."""
+    missing signatures. If it does, it replaces the records, except for the keys of a zone that is `moving`."""
     fields = dict(_dnssec_fields(contents))
+    if moving:
+        fields.pop(RdataType.DNSKEY, None)
     if fields:
         types = tuple(type_.name for type_ in (*DNSSEC_TYPES, RdataType.DS) if type_ in fields)
         reason = Reason("dnssec_records_replaced" if signed else "dnssec_records", types=types)
+        if RdataType.DNSKEY in fields:
+            reason = reason.with_remedy(Reason("move_or_delete_keys"))
         yield FieldProblem(min(fields.values(), key=_position), reason)
 
 
@@ -73,7 +77,7 @@ def signing_problems(zone: Zone, parent: Zone | None, config: Config) -> FieldPr
     if keys and not zone.dnssec:
         yield FieldProblem("dnssec", Reason("signing_ended", name=zone.name))
     yield from _delegation_problems(zone)
-    if parent and parent.dnssec:
+    if parent and parent.dnssec and not zone.move:  # during a move, the other provider needs its DS record
         yield from _parent_ds_problems(zone, parent, keys)
 
 

@@ -8,6 +8,7 @@ from pydantic import ConfigDict, Field, StringConstraints
 
 from trunkline.documents.dns_name import DomainName
 from trunkline.documents.document import Document, Part
+from trunkline.documents.zones.move import MoveProgress
 from trunkline.documents.zones.public_key import ENTRY_POINT, SHA256, ZONE_KEY, PublicKey
 
 FLAGS = ZONE_KEY | ENTRY_POINT
@@ -69,6 +70,7 @@ class ZoneKeys(Document):
     keys: tuple[SigningKey, ...] = Field(min_length=1, repr=False, description="the oldest first")
     since: float = Field(description="when signing began, in seconds since the epoch")
     ended: float | None = Field(None, description="when signing ended, in seconds since the epoch")
+    move: MoveProgress | None = Field(None, description="how far the zone's move from or to another provider is")
 
     @property
     def newest(self) -> SigningKey:

@@ -18,6 +18,7 @@ from trunkline.documents.copy_on_write import with_changes
 from trunkline.documents.document import Document
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
 from trunkline.documents.zones.dynamic_updates import permission_problems
+from trunkline.documents.zones.move_rules import move_problems
 from trunkline.documents.zones.records import Contents, NamedSets, with_changed_names
 from trunkline.documents.zones.zone import RecordSet, Zone, changed_records
 from trunkline.errors import Problem
@@ -33,6 +34,7 @@ def zone_problems(zone: Zone) -> FieldProblems:
         yield FieldProblem("tsig", Reason("tsig_without_primaries"))
     if zone.dnssec and zone.secondaries:
         yield FieldProblem("secondaries", Reason("copy_unsigned"))
+    yield from move_problems(zone)
     yield from _listed_twice("primaries", "primary server", zone.primaries)
     yield from _listed_twice("secondaries", "secondary server", zone.secondaries)
     if zone.updates and zone.primaries:

@@ -10,6 +10,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.field_problem import internal_error
 from trunkline.documents.zones.keys import ZoneKeys
+from trunkline.documents.zones.move import MoveProgress, progress_of
 from trunkline.documents.zones.zone import Zone
 from trunkline.reasons.reason import Reason
 
@@ -20,11 +21,15 @@ KEY_RETENTION_SECONDS = 7 * 86_400.0
 """Seconds that keys are kept after signing ended. If signing begins again, the DS record at the parent still fits."""
 
 
+MAX_MOVE_DAYS = 14
+"""A move that takes longer is a problem. With the usual TTLs its waits take less than a week."""
+
+
 class Schedule(NamedTuple):
     """What is due now: zones that need a first key, documents to write, and zones whose keys are to be deleted.
 
     `next` is when more will be due, in seconds since the epoch; None if only a change of documents can make more due.
-    `failures` has the zones in which an internal error occurred.
+    `failures` has the zones in which an internal error occurred, and `overdue` those whose move takes too long.
     """
 
     without_keys: tuple[str, ...]
@@ -32,6 +37,7 @@ class Schedule(NamedTuple):
     deleted: tuple[str, ...]
     next: float | None
     failures: Mapping[str, Reason] = MappingProxyType({})
+    overdue: tuple[str, ...] = ()
 
 
 def schedule(config: Config, now: float) -> Schedule:
@@ -43,15 +49,16 @@ def schedule(config: Config, now: float) -> Schedule:
     deleted: list[str] = []
     later: list[float] = []
     failures: dict[str, Reason] = {}
+    overdue: list[str] = []
     for name, keys in config.zone_keys.items():
         try:
             after: ZoneKeys | None
             if name in signed:
                 ds_time = _ds_from(keys, signed[name], config, ttls)
-                after = _updated(keys, ds_time, now)
+                after = _updated(_with_move(keys, signed[name], now), ds_time, now)
             else:
                 ds_time = now
-                after = _ended(keys, now)
+                after = _ended(_with_move(keys, None, now), now)
         except Exception as error:
             failures[name] = internal_error(error)
             continue
@@ -61,9 +68,11 @@ def schedule(config: Config, now: float) -> Schedule:
         if after != keys:
             put.append(after)
         later += _times(after, ds_time)
+        if after.move and _move_deadline(after.move) <= now:
+            overdue.append(name)
     without_keys = tuple(name for name in signed if name not in config.zone_keys)
     next_due = min((at for at in later if at > now), default=None)
-    return Schedule(without_keys, tuple(put), tuple(deleted), next_due, failures)
+    return Schedule(without_keys, tuple(put), tuple(deleted), next_due, failures, tuple(sorted(overdue)))
 
 
 def ds_from(keys: ZoneKeys, zone: Zone, config: Config) -> float:
@@ -82,9 +91,14 @@ def dnskey_ttl(zone: Zone) -> int:
     return min(zone.ttl, MAX_CACHE_SECONDS)
 
 
-def _ds_from(keys: ZoneKeys, zone: Zone, config: Config, steered_ttls: Mapping[str, int]) -> float:
+def rollout_seconds(config: Config) -> float:
+    """How long a staged rollout keeps a change from some nodes."""
     rollout = config.settings.rollout
-    signed_at_all_nodes = keys.since + (rollout.wait if rollout.first else 0)
+    return rollout.wait if rollout.first else 0
+
+
+def _ds_from(keys: ZoneKeys, zone: Zone, config: Config, steered_ttls: Mapping[str, int]) -> float:
+    signed_at_all_nodes = keys.since + rollout_seconds(config)
     return max(signed_at_all_nodes + _longest_ttl(zone, steered_ttls), keys.newest.made + dnskey_ttl(zone))
 
 
@@ -100,6 +114,16 @@ def _steered_ttls(config: Config) -> Mapping[str, int]:
         if zone := config.zone_of(domain.name):
             ttls[zone.name] = max(ttls.get(zone.name, 0), domain.ttl)
     return ttls
+
+
+def _with_move(keys: ZoneKeys, zone: Zone | None, now: float) -> ZoneKeys:
+    """The keys with the progress of a move for as long as the zone has one."""
+    progress = progress_of(zone.move, keys.move, now) if zone and zone.move else None
+    return keys if progress == keys.move else keys.model_copy(update={"move": progress})
+
+
+def _move_deadline(progress: MoveProgress) -> float:
+    return progress.began + MAX_MOVE_DAYS * 86_400
 
 
 def _updated(keys: ZoneKeys, ds_time: float, now: float) -> ZoneKeys:
@@ -125,5 +149,7 @@ def _times(keys: ZoneKeys, ds_time: float) -> Iterator[float]:
     if keys.ended is not None:
         yield keys.ended + KEY_RETENTION_SECONDS
     yield from (key.ends for key in keys.keys if key.ends is not None)
+    if keys.move:
+        yield _move_deadline(keys.move)
     if not keys.newest.announced:
         yield ds_time

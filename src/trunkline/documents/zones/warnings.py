@@ -22,6 +22,7 @@ from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.dnssec_records import dnssec_problems, signing_problems
 from trunkline.documents.zones.host_warnings import static_aliases
 from trunkline.documents.zones.lexer import without_apex_label, without_apex_labels
+from trunkline.documents.zones.move_rules import move_warnings
 from trunkline.documents.zones.record_data import is_text_type
 from trunkline.documents.zones.records import ParsedRecordSet
 from trunkline.documents.zones.targets import cname_loops, missing_glue, missing_targets, nameserver_problems
@@ -63,8 +64,9 @@ def zone_warnings(zone: Zone, config: Config) -> FieldProblems:
         missing_targets(zone.contents, is_steered),
         cname_loops(zone.contents, is_steered),
         missing_glue(zone.contents, config.zones.__contains__),
-        dnssec_problems(zone.contents, signed=zone.dnssec),
+        dnssec_problems(zone.contents, signed=zone.dnssec, moving=zone.move is not None),
         signing_problems(zone, parent, config),
+        move_warnings(zone, config.zone_keys.get(zone.name)),
         _odd_characters(zone),
         _apex_labels(zone),
         _hidden_aliases(zone),

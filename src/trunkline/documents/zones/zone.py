@@ -10,7 +10,7 @@ from weakref import WeakValueDictionary
 
 import dns.name
 from dns.rdatatype import RdataType
-from pydantic import Field, field_validator
+from pydantic import Field, ValidationInfo, field_validator
 
 from trunkline.documents.copy_on_write import changed_keys, is_copy
 from trunkline.documents.dns_name import DomainName, to_text
@@ -19,6 +19,7 @@ from trunkline.documents.host import Alias, Host
 from trunkline.documents.zones import hosts
 from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.dynamic_updates import UpdatePermission
+from trunkline.documents.zones.move import Move, require_keys_of
 from trunkline.documents.zones.primaries import ServerAddress, TsigKey
 from trunkline.documents.zones.records import (
     Contents,
@@ -68,6 +69,9 @@ class Zone(Document):
     dnssec: bool = Field(
         False, description="sign the zone; `trunkline dnssec NAME` shows the DS record that its parent needs"
     )
+    move: Move | None = Field(
+        None, description="the other provider, while a signed zone moves; `trunkline dnssec NAME` shows the next step"
+    )
     primaries: tuple[ServerAddress, ...] = Field(
         (), description="IP addresses of the servers that the records are transferred from, with an optional :port"
     )
@@ -88,6 +92,13 @@ class Zone(Document):
     @classmethod
     def _from_one(cls, value: Any) -> Any:
         return (value,) if isinstance(value, str) else value
+
+    @field_validator("move", mode="before")
+    @classmethod
+    def _with_keys_of_this_zone(cls, value: Any, info: ValidationInfo) -> Any:
+        if "name" in info.data:
+            require_keys_of(info.data["name"], value)
+        return value
 
     @property
     def awaits_transfer(self) -> bool:

@@ -1,22 +1,29 @@
-"""Creates the keys of signed zones, announces new keys to the parent, and deletes keys that are no longer needed."""
+"""Creates the keys of signed zones, announces new keys to the parent, and deletes keys that are no longer needed.
+Reports moves between providers that take too long."""
 
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
 from typing import NamedTuple
 
 from trunkline.documents.config import Config
 from trunkline.documents.zones.keys import SigningKey, ZoneKeys
-from trunkline.documents.zones.signing_schedule import schedule
+from trunkline.documents.zones.signing_schedule import MAX_MOVE_DAYS, schedule
 from trunkline.documents.zones.zone import Zone
 from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, Trigger
+from trunkline.node.problems import MOVE_OVERDUE, Finding
 from trunkline.node.store_session import StoreSession
+from trunkline.reasons.reason import Reason
 from trunkline.runtime.logs import log
 from trunkline.runtime.threads import off_loop
 
 MIN_DELAY = 1.0
 """Minimum seconds until the next scheduled step."""
+
+
+MAX_NAMED_ZONES = 3
+"""Zones that a problem names."""
 
 
 class _Settled(NamedTuple):
@@ -25,6 +32,7 @@ class _Settled(NamedTuple):
     zones: Mapping[str, Zone]
     keys: Mapping[str, ZoneKeys]
     until: float | None
+    findings: Sequence[Finding]
 
     def holds(self, config: Config, now: float) -> bool:
         """Whether there is still nothing to do."""
@@ -52,7 +60,7 @@ class SigningKeys(Loop):
         """Finds the keys to create, change and delete."""
         config = self._documents.config
         if self._settled and self._settled.holds(config, now.wall):
-            return Outcome(due_in=self._settled.due_in(now.wall))
+            return Outcome(findings=self._settled.findings, due_in=self._settled.due_in(now.wall))
 
         object_count = len(config.zones)
         if config.zone_keys:
@@ -63,12 +71,12 @@ class SigningKeys(Loop):
         first_keys = await asyncio.to_thread(_first_keys, due.without_keys, now.wall) if due.without_keys else []
         deleted = [(ZoneKeys.kind, name) for name in due.deleted]
         change = DerivedChange(config, "keys of signed zones", [*first_keys, *due.put], deleted)
-        settled = _Settled(config.zones, config.zone_keys, due.next)
+        settled = _Settled(config.zones, config.zone_keys, due.next, _overdue_moves(due.overdue))
 
         def settle() -> None:
             self._settled = settled
 
-        return Outcome(change, on_written=settle, due_in=settled.due_in(now.wall))
+        return Outcome(change, on_written=settle, findings=settled.findings, due_in=settled.due_in(now.wall))
 
 
 def new_key(now: float, others: Collection[SigningKey] = ()) -> SigningKey:
@@ -82,6 +90,15 @@ def new_key(now: float, others: Collection[SigningKey] = ()) -> SigningKey:
         key = SigningKey(private=f"{numbers.private_value:064x}", public=public, made=now)
         if key.tag not in used_tags:
             return key
+
+
+def _overdue_moves(zones: Sequence[str]) -> list[Finding]:
+    if not zones:
+        return []
+    named = tuple(zones[:MAX_NAMED_ZONES])
+    more = len(zones) - len(named)
+    reason = Reason("move_overdue", names=named, more=more or None, days=MAX_MOVE_DAYS, name=zones[0])
+    return [Finding(MOVE_OVERDUE, reason, zones)]
 
 
 def _first_keys(zones: Collection[str], now: float) -> list[ZoneKeys]:

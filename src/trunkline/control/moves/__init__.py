@@ -1,0 +1,1 @@
+"""The move of a signed zone from or to another provider: what the servers answer, and the step that follows."""

@@ -1,0 +1,148 @@
+"""The check of a move: queries the servers, and says what they have, what resolvers make of it, and the next step."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Collection, Iterable, Iterator
+from typing import NamedTuple
+
+from trunkline.control.diagnostics import parent_zone
+from trunkline.control.documents.change import Change, Draft
+from trunkline.control.moves.observation import observe
+from trunkline.control.moves.situation import Situation, names_of
+from trunkline.control.moves.steps import Timing, advance, is_exchanged, next_step
+from trunkline.documents.config import Config
+from trunkline.documents.zones.keys import ZoneKeys
+from trunkline.documents.zones.move import MoveProgress, progress_of
+from trunkline.documents.zones.move_rules import other_algorithms
+from trunkline.documents.zones.public_key import PublicKey, ds_text
+from trunkline.documents.zones.signing_schedule import longest_ttl, rollout_seconds
+from trunkline.documents.zones.zone import Zone
+from trunkline.errors import DocumentError, Problem
+from trunkline.node.node import Node
+from trunkline.reasons.reason import Reason
+from trunkline.results.diagnostics import MoveCheck, MoveNote, ParentDs
+from trunkline.runtime.threads import off_loop
+
+
+class CheckedMove(NamedTuple):
+    """The result of a check, and the change that stores its progress; None if there is nothing new to store."""
+
+    result: ParentDs
+    change: Change | None = None
+
+
+async def check_move(node: Node, name: str, lookup: parent_zone.Lookup, *, stores: bool) -> CheckedMove:
+    """`stores` says that the caller submits the change; otherwise no wait begins, and the result says so.
+
+    Raises NotFound for an unknown zone, and DocumentError if it does not move.
+    """
+    config = node.config
+    zone = parent_zone.hosted_zone(config, name)
+    keys = parent_zone.keys_in_use(config, zone)
+    if zone.move is None:
+        raise _refusal(name, Reason("not_moving"))
+    if keys is None:
+        return CheckedMove(_without_step(name, Reason("signing_begins")))
+    observed = await observe(zone, zone.move, lookup)
+    if isinstance(observed, Reason):
+        return CheckedMove(_without_step(name, observed))
+    zone_ttl = await off_loop(lambda: longest_ttl(zone, config), len(config.access_domains))
+    now = time.time()
+    situation = Situation(zone, zone.move, keys, observed)
+    before = progress_of(zone.move, keys.move, now)
+    progress = advance(situation, before, Timing(now, zone_ttl, rollout_seconds(config)))
+    has_new_wait = (progress.ready, progress.drained) != (before.ready, before.drained)
+    result = describe(situation, progress, now, is_wait_stored=stores or not has_new_wait)
+    return CheckedMove(result, _store_progress(zone, keys, progress) if progress != keys.move else None)
+
+
+def describe(situation: Situation, progress: MoveProgress, now: float, *, is_wait_stored: bool = True) -> ParentDs:
+    """The result of a check. `progress` is the result of `advance`."""
+    step = next_step(situation, progress, now)
+    accepted, verdict = _judge(situation, progress, now)
+    warnings = list(_warnings(situation, progress, now))
+    if step.wait_until is not None and not is_wait_stored:
+        warnings.append(Reason("move_wait_not_stored", name=situation.zone.name))
+    move = MoveCheck(step.records, step.wait_until, _notes(_observations(situation)), _notes(warnings))
+    ds_texts = tuple(sorted(ds_text(ds).lower() for ds in situation.ds_records))
+    ds_ttl = max((parent.ds_ttl for parent in situation.observed.parents if parent.ds), default=None)
+    name = situation.zone.name
+    return ParentDs(name, accepted, str(verdict), verdict, ds_texts, ds_ttl, str(step.reason), step.reason, move)
+
+
+def _judge(situation: Situation, progress: MoveProgress, now: float) -> tuple[bool, Reason]:
+    """Whether validating resolvers accept the zone's answers, and why."""
+    if not situation.ds_records:
+        return True, Reason("parent_lacks_ds")
+    if situation.are_nodes_rejected:
+        return False, Reason("move_nodes_rejected")
+    if situation.is_provider_rejected:
+        return False, Reason("move_provider_rejected")
+    if situation.has_begun and not progress.is_drained(now) and not is_exchanged(situation):
+        return False, Reason("move_too_early")
+    return True, Reason("parent_has_ds", tags=_ds_tags(situation.ds_records))
+
+
+def _observations(situation: Situation) -> Iterator[Reason]:
+    """What the servers have. Servers that agree share a sentence."""
+    parents = situation.observed.parents
+    for nameservers, ttl in dict.fromkeys((parent.nameservers, parent.ns_ttl) for parent in parents):
+        if nameservers:
+            yield Reason("move_seen_ns", names=tuple(sorted(nameservers)), ttl=ttl)
+        else:
+            yield Reason("parent_without_ns", name=situation.zone.name)
+    for ds_records, ttl in dict.fromkeys((parent.ds, parent.ds_ttl) for parent in parents if parent.ds):
+        yield Reason("move_seen_ds", tags=_ds_tags(ds_records), ttl=ttl)
+    servers = situation.observed.provider.answering
+    for keys, ttl in dict.fromkeys((server.keys, server.dnskey_ttl) for server in servers if server.keys):
+        names = names_of([server for server in servers if (server.keys, server.dnskey_ttl) == (keys, ttl)])
+        yield Reason("move_seen_keys", names=names, tags=_tags(keys), ttl=ttl)
+
+
+def _warnings(situation: Situation, progress: MoveProgress, now: float) -> Iterator[Reason]:
+    """What may go wrong while both providers are in use."""
+    if not situation.ds_records or progress.is_drained(now):
+        return
+    provider = situation.observed.provider
+    if reason := other_algorithms(situation.provider_keys | situation.published_keys):
+        yield reason
+    if names := names_of(list(situation.servers_dropping_own_ds())):
+        yield Reason("move_cds_drops_key", names=names, tag=situation.own_key.tag)
+    unknown_keys = situation.published_keys - situation.provider_keys
+    if unknown_keys and not provider.silent:
+        yield Reason("move_keys_unknown", tags=_tags(unknown_keys))
+    if situation.is_delegated:
+        yield from (Reason("move_provider_silent", name=name, cause=cause) for name, cause in provider.silent.items())
+
+
+def _store_progress(zone: Zone, keys: ZoneKeys, progress: MoveProgress) -> Change:
+    def derive(present: Config) -> Draft:
+        present_zone = parent_zone.hosted_zone(present, zone.name)
+        present_keys = present.zone_keys.get(zone.name)
+        if present_zone.move != zone.move or present_keys is None or present_keys.newest.tag != keys.newest.tag:
+            raise _refusal(zone.name, Reason("keys_changed"))
+        return Draft(put=[present_keys.model_copy(update={"move": progress})])
+
+    return Change(derive, reason="progress of a move")
+
+
+def _without_step(name: str, reason: Reason) -> ParentDs:
+    return ParentDs(name, False, str(reason), reason)
+
+
+def _notes(reasons: Iterable[Reason]) -> tuple[MoveNote, ...]:
+    return tuple(MoveNote(str(reason), reason) for reason in reasons)
+
+
+def _tags(keys: Collection[PublicKey]) -> tuple[str, ...]:
+    return tuple(map(str, sorted(key.tag for key in keys)))
+
+
+def _ds_tags(ds_records: Collection[bytes]) -> tuple[str, ...]:
+    tags = {int.from_bytes(ds[:2]) for ds in ds_records}
+    return tuple(map(str, sorted(tags)))
+
+
+def _refusal(name: str, reason: Reason) -> DocumentError:
+    return DocumentError([Problem(f"{Zone.kind} {name}", "move", reason)])

@@ -1,0 +1,222 @@
+"""The next step of a move. The steps are the same in both directions:
+
+    exchange the keys ──► add the DS record ──► wait ──► change the NS records ──► wait ──► delete the old DS ──► finish
+                                            (`ready`)                          (`drained`)
+
+A wait begins with the first check that sees its condition, and begins again if a later check does not see it.
+Without a DS record at the parent nothing is validated, and only the waits and the NS records remain.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterable
+from typing import NamedTuple
+
+from trunkline.control.diagnostics.parent_zone import DEFAULT_DS_TTL
+from trunkline.control.moves.situation import Situation, names_of
+from trunkline.documents.zones.move import MoveProgress
+from trunkline.documents.zones.move_rules import old_nameservers
+from trunkline.documents.zones.public_key import PublicKey, ds_text
+from trunkline.documents.zones.signing_schedule import MAX_CACHE_SECONDS, dnskey_ttl
+from trunkline.reasons.reason import Reason
+
+SLACK_SECONDS = 2
+"""Added to each wait: caches count whole seconds, and so keep a record up to a second longer than its TTL."""
+
+
+class Step(NamedTuple):
+    """What to do, the records that it is about, and for a wait its end in seconds since the epoch."""
+
+    reason: Reason
+    records: tuple[str, ...] = ()
+    wait_until: float | None = None
+
+
+class Timing(NamedTuple):
+    """`now` is in seconds since the epoch. `longest_ttl` is that of the zone's records and access domains, and
+    `rollout` the seconds until a change has reached all nodes."""
+
+    now: float
+    longest_ttl: int
+    rollout: float = 0
+
+    def after(self, seconds: float) -> float:
+        """The end of a wait that begins now."""
+        return self.now + seconds + SLACK_SECONDS
+
+
+def advance(situation: Situation, before: MoveProgress, timing: Timing) -> MoveProgress:
+    """The progress after a check."""
+    progress = _with_ttls(situation, before)
+    exchange = _exchange_digest(situation)
+    drained = _drained(situation, progress, timing)
+    is_drained = drained is not None and drained <= timing.now
+    finished = is_drained and _ds_cleanup(situation) is None
+    ready = _ready(situation, progress, exchange, timing)
+    return progress.model_copy(update={"exchange": exchange, "ready": ready, "drained": drained, "finished": finished})
+
+
+def next_step(situation: Situation, progress: MoveProgress, now: float) -> Step:
+    """The step for a situation. `progress` is the result of `advance`."""
+    if step := _repair(situation, is_drained=progress.is_drained(now)):
+        return step
+    if progress.drained is None:
+        return _before_delegation(situation, progress, now)
+    if not progress.is_drained(now):
+        wait = Step(Reason("move_wait_for_old", at=progress.drained), wait_until=progress.drained)
+        return _exchange(situation) or wait
+    code = "move_finish_in" if situation.is_inward else "move_finish_out"
+    return _ds_cleanup(situation) or Step(Reason(code))
+
+
+def is_exchanged(situation: Situation) -> bool:
+    """Whether both sides publish the keys of both, and the parent has DS records for both or for none."""
+    return _exchange(situation) is None
+
+
+# The waits
+
+
+def _with_ttls(situation: Situation, progress: MoveProgress) -> MoveProgress:
+    parents = situation.observed.parents
+    provider = situation.observed.provider.answering
+    ds_ttls = [parent.ds_ttl for parent in parents if parent.ds]
+    dnskey_ttls = [dnskey_ttl(situation.zone), *(server.dnskey_ttl for server in provider)]
+    ns_ttls = [parent.ns_ttl for parent in parents]
+    if situation.is_inward:  # the zone's own NS records are part of its longest TTL
+        ns_ttls += [server.ns_ttl for server in provider]
+    ttls = {
+        "ds_ttl": _longest(progress.ds_ttl or 0, *ds_ttls) if ds_ttls else progress.ds_ttl,
+        "dnskey_ttl": _longest(progress.dnskey_ttl, *dnskey_ttls),
+        "ns_ttl": _longest(progress.ns_ttl, *ns_ttls),
+    }
+    return progress.model_copy(update=ttls)
+
+
+def _longest(*ttls: int) -> int:
+    return min(max(ttls), MAX_CACHE_SECONDS)
+
+
+def _exchange_digest(situation: Situation) -> str:
+    """Changes with whatever caches must have learned before the NS records may change."""
+    if not situation.ds_records:
+        return "no DS"
+    keys = [situation.own_key, *sorted(situation.published_keys)]
+    return hashlib.sha256(b"".join(key.data for key in keys)).hexdigest()[:16]
+
+
+def _ready(situation: Situation, progress: MoveProgress, exchange: str, timing: Timing) -> float | None:
+    """When the DNSKEY and DS records from before the exchange have expired in all caches."""
+    if not is_exchanged(situation):
+        return None
+    if progress.ready is not None and progress.exchange == exchange:
+        return progress.ready
+    ds_ttl = DEFAULT_DS_TTL if progress.ds_ttl is None else progress.ds_ttl
+    if not situation.ds_records:
+        return timing.after(ds_ttl)
+    if situation.observed.provider.silent:
+        return None
+    return timing.after(max(ds_ttl, progress.dnskey_ttl + timing.rollout))
+
+
+def _drained(situation: Situation, progress: MoveProgress, timing: Timing) -> float | None:
+    """When the old NS records have expired in all caches, and then the last answers of those servers."""
+    if not situation.is_delegated:
+        return None
+    if progress.drained is not None:
+        return progress.drained
+    if not situation.is_inward:
+        return timing.after(max(progress.ns_ttl, timing.longest_ttl) + timing.longest_ttl)
+    soa_ttls = [server.soa_ttl for server in situation.observed.provider.answering]
+    return timing.after(progress.ns_ttl + _longest(timing.longest_ttl, progress.dnskey_ttl, *soa_ttls))
+
+
+# The steps
+
+
+def _repair(situation: Situation, *, is_drained: bool) -> Step | None:
+    """The step if resolvers reject servers that the zone is delegated to. It comes before all others."""
+    if situation.is_provider_rejected:
+        return _provider_fault(situation) or _add_ds(situation, of_nodes=not is_drained, of_provider=True)
+    if situation.are_nodes_rejected:
+        return _add_ds(situation, of_nodes=True, of_provider=not is_drained)
+    return None
+
+
+def _before_delegation(situation: Situation, progress: MoveProgress, now: float) -> Step:
+    if reason := old_nameservers(situation.zone):
+        return Step(reason)
+    if step := _silent_provider(situation) or _exchange(situation):
+        return step
+    assert progress.ready is not None
+    if progress.ready > now:
+        code = "move_wait_for_keys" if situation.ds_records else "move_wait_without_ds"
+        return Step(Reason(code, at=progress.ready), wait_until=progress.ready)
+    return _node_fault(situation) or Step(Reason("move_change_ns", names=tuple(situation.target_nameservers)))
+
+
+def _exchange(situation: Situation) -> Step | None:
+    """The first step that is missing for resolvers to accept the answers of both sides, in any mixture."""
+    if not situation.ds_records:
+        return None
+    if step := _provider_fault(situation):
+        return step
+    if situation.unpublished_keys:
+        missing_keys = sorted(situation.provider_keys - situation.published_keys)
+        return Step(Reason("move_add_keys"), _dnskey_records(situation, missing_keys))
+    if names := situation.servers_without_own_key:
+        return Step(Reason("move_give_key", names=names), _dnskey_records(situation, [situation.own_key]))
+    return _add_ds(situation, of_nodes=True, of_provider=True)
+
+
+def _silent_provider(situation: Situation) -> Step | None:
+    """An old provider without DS records may be silent: no keys are needed from it."""
+    if situation.is_inward and not situation.ds_records:
+        return None
+    for name, cause in situation.observed.provider.silent.items():
+        return Step(Reason("move_provider_silent", name=name, cause=cause))
+    return None
+
+
+def _provider_fault(situation: Situation) -> Step | None:
+    servers = situation.observed.provider.answering
+    if names := names_of([server for server in servers if server.entry_keys & situation.own_keys]):
+        return Step(Reason("move_provider_is_node", names=names))
+    if names := names_of([server for server in servers if not (server.entry_keys and server.signing_keys)]):
+        return Step(Reason("move_provider_unsigned", names=names))
+    return None
+
+
+def _node_fault(situation: Situation) -> Step | None:
+    """The step if a name server that the zone is about to be delegated to does not answer as this node does."""
+    nodes = situation.observed.nodes
+    for name, cause in nodes.silent.items():
+        return Step(Reason("move_node_silent", name=name, cause=cause))
+    for server in nodes.answering:
+        if situation.own_key not in server.entry_keys or not situation.published_keys <= server.keys:
+            return Step(Reason("move_node_differs", name=server.name))
+    return None
+
+
+def _add_ds(situation: Situation, *, of_nodes: bool, of_provider: bool) -> Step | None:
+    missing = situation.missing_ds(of_nodes=of_nodes, of_provider=of_provider)
+    return Step(Reason("move_add_ds"), _ds_records(situation, missing)) if missing else None
+
+
+def _ds_cleanup(situation: Situation) -> Step | None:
+    """The step while the parent has DS records of the side that the zone has left."""
+    inward = situation.is_inward
+    old = sorted(ds for ds in situation.ds_records if situation.is_own(ds) != inward)
+    if not old:
+        return None
+    deletion = Step(Reason("move_delete_ds"), _ds_records(situation, old))
+    return _add_ds(situation, of_nodes=inward, of_provider=not inward) or deletion
+
+
+def _dnskey_records(situation: Situation, keys: Iterable[PublicKey]) -> tuple[str, ...]:
+    return tuple(f"{situation.zone.name}. IN DNSKEY {key.text}" for key in keys)
+
+
+def _ds_records(situation: Situation, ds_records: Iterable[bytes]) -> tuple[str, ...]:
+    return tuple(f"{situation.zone.name}. IN DS {ds_text(ds)}" for ds in ds_records)
