@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 from pathlib import Path
 from uuid import uuid4
@@ -40,19 +41,38 @@ async def silent(etcd: str) -> AsyncIterator[SlowConnection]:
         yield member
 
 
+class GivingUp(EtcdClient):
+    """A client whose time for a transaction ends just when the answer is held. With a short timeout instead, other
+    requests would fail too on a busy machine."""
+
+    def __init__(self, member: SlowConnection) -> None:
+        super().__init__([member.url])
+        self._member = member
+
+    async def transact(self, transaction: etcd_log.Transaction):
+        self._member.is_holding.clear()
+        sending = asyncio.create_task(super().transact(transaction))
+        holding = asyncio.create_task(self._member.is_holding.wait())
+        _, pending = await asyncio.wait({sending, holding}, return_when=asyncio.FIRST_COMPLETED)
+        for task in pending:
+            task.cancel()
+        if sending in pending:
+            raise Unreachable("etcd does not answer: no member answers")
+        return sending.result()
+
+
 @pytest.fixture(params=["the request is sent again", "it is only read back"])
 async def log(
     request: pytest.FixtureRequest, etcd: str, silent: SlowConnection, monkeypatch: pytest.MonkeyPatch
 ) -> AsyncIterator[EtcdLog]:
     """Of that member first."""
     monkeypatch.setattr(etcd_values, "READ_BACK_TIMEOUT", 60.0)
+    monkeypatch.setattr(etcd_client, "TIMEOUT", 60.0)
     if request.param == "the request is sent again":
         monkeypatch.setattr(etcd_client, "NEXT_MEMBER_AFTER", 0.05)
-        monkeypatch.setattr(etcd_client, "TIMEOUT", 60.0)
         log = EtcdLog(EtcdClient([silent.url, etcd]), f"/{uuid4()}")
     else:
-        monkeypatch.setattr(etcd_client, "TIMEOUT", 0.3)
-        log = EtcdLog(EtcdClient([silent.url]), f"/{uuid4()}")
+        log = EtcdLog(GivingUp(silent), f"/{uuid4()}")
     yield log
     await log.close()
 

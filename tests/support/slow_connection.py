@@ -22,6 +22,8 @@ class SlowConnection:
         self._open: set[asyncio.StreamWriter] = set()
         self._running: set[asyncio.Future[object]] = set()
         self.url = ""
+        self.is_holding = asyncio.Event()
+        """Set each time that an answer of the server has arrived and is held."""
 
     @asynccontextmanager
     async def running(self) -> AsyncIterator[Self]:
@@ -77,6 +79,7 @@ class SlowConnection:
                 break
             await asyncio.sleep(due - asyncio.get_running_loop().time())
             if is_held and is_held.is_set():
+                self.is_holding.set()
                 await self._released.wait()
             sink.write(data)
             with suppress(OSError):
