@@ -27,6 +27,9 @@ VARIABLE = (
 )
 """What differs from one run or reader to the next: times, revisions, durations, and the IDs of DNS messages."""
 
+SLOW_RESPONSE = re.compile(r"^waiting for http\S+ \.\.\.\n", re.MULTILINE)
+"""What a command prints if the node takes long to respond, as on a busy machine. Pages do not show it."""
+
 
 @dataclass(frozen=True)
 class Command:
@@ -43,7 +46,7 @@ class Command:
             r"(.*\n)*" if line == OMITTED else ".*".join(map(re.escape, line.split(OMITTED))) + r"\n"
             for line in _masked(self.output).splitlines()
         )
-        return re.fullmatch(pattern, _masked(actual)) is not None
+        return re.fullmatch(pattern, _masked(SLOW_RESPONSE.sub("", actual))) is not None
 
 
 @dataclass(frozen=True)
