@@ -11,6 +11,7 @@ import dns.rrset
 import pytest
 
 from tests.support.ports import free_port
+from tests.support.waiting import wait_until
 from trunkline.documents.host import Host
 from trunkline.probes import host_query
 from trunkline.probes.agent_protocol import LookupReport, Reports
@@ -129,7 +130,7 @@ async def test_a_lost_query_is_repeated(monkeypatch):
     async with resolver_that(queries.append) as address:
         with pytest.raises(LookupFailed, match=r"no (answer|response)"):
             await HostResolver([address]).resolve(PLAIN)
-    assert len(queries) >= host_query.ATTEMPTS
+        await wait_until(lambda: len(queries) >= host_query.ATTEMPTS)
 
 
 async def test_the_resolvers_of_the_system_are_the_default(tmp_path, monkeypatch):
