@@ -206,7 +206,7 @@ class _Domains:
         t = self._t
         domain_name, _, _ = key.rpartition("/")
         link = html_tag("a", {"class": "name", "href": formatting.object_path("access_domain", key)}, domain_name)
-        shown: DomainStatus | None = None
+        shown_row: DomainStatus | None = None
         with ui.element("tr"):
             name = MarkupElement("td")
             state = MarkupElement("td")
@@ -214,12 +214,12 @@ class _Domains:
             rate = Text("td", "", "number")
 
         def show(row: DomainStatus) -> None:
-            nonlocal shown
+            nonlocal shown_row
             queries = self._rates.domains.get((row.name, row.type), 0.0)
             rate.set_text("–" if self._rates.all is None else rate_text(queries))
-            if row != shown:
-                previous_answers = {status.line: status.answer for status in shown.answers} if shown else {}
-                shown = row
+            if row != shown_row:
+                previous_answers = {status.line: status.answer for status in shown_row.answers} if shown_row else {}
+                shown_row = row
                 name.show(
                     link,
                     span(f"{row.type} · {formatting.policy_name(t, row.policy, sticky=row.sticky)}", "quiet block"),

@@ -25,8 +25,8 @@ from trunkline.console.zone.sections import (
     DynamicRecords,
     SigningActions,
     SigningSection,
+    differs_only_in_dynamic_records,
     draw_unconfirmed,
-    is_only_updated,
 )
 from trunkline.console.zone.table import RecordTable, RowActions
 from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain
@@ -48,7 +48,7 @@ class _ZonePage:
     def __init__(self, ctx: PageContext, fetched: Fetched[Zone]) -> None:
         self._ctx = ctx
         self._t = ctx.t
-        self._stored = StoredDraft(ctx, object_path("zone", fetched.body.name), self._take_saved)
+        self._stored = StoredDraft(ctx, object_path("zone", fetched.body.name), self._load_saved_draft)
         unchanged_draft = ZoneDraft.of(fetched.body, fetched.revision)
         self._draft, conflicts = unchanged_draft.with_saved_changes(self._stored.read())
         self._access_domains: frozenset[tuple[str, str]] = frozenset()
@@ -90,10 +90,10 @@ class _ZonePage:
 
     def _end_move(self) -> None:
         self._replace_draft(self._draft.with_move(None))
-        self._focus()
+        self._focus_first_button()
 
-    def _take_saved(self, saved: Json | None) -> None:
-        """Called when another tab of this browser changes the draft."""
+    def _load_saved_draft(self, saved: Json | None) -> None:
+        """Replaces the draft with `saved`, because another tab of this browser has changed the stored draft."""
         self._table.forget()
         unchanged = ZoneDraft.of(self._draft.zone, self._draft.revision)
         draft, _ = unchanged.with_saved_changes(saved)
@@ -138,7 +138,7 @@ class _ZonePage:
             return
         if fetched.revision < self._draft.revision or fetched.body == self._draft.zone:
             return  # the fetched zone is outdated or unchanged
-        if is_only_updated(self._draft.zone, fetched.body):  # dynamic updates do not conflict with the draft
+        if differs_only_in_dynamic_records(self._draft.zone, fetched.body):  # those never conflict with the draft
             self._draft = replace(self._draft, zone=fetched.body, revision=fetched.revision)
             self._dynamic.show(fetched.body)
         elif self._draft.changes or self._table.editing:
@@ -169,7 +169,7 @@ class _ZonePage:
 
     async def _discard(self) -> None:
         await self._reload()
-        self._focus()
+        self._focus_first_button()
 
     def _draw_head(self) -> None:
         with ui.element("section").classes("panel"):
@@ -237,9 +237,9 @@ class _ZonePage:
     def _delete_row(self, number: int) -> None:
         self._replace_draft(self._draft.with_row(number, None))
         if not self._draft.has(number):  # the row and its buttons no longer exist
-            self._focus()
+            self._focus_first_button()
 
-    def _focus(self) -> None:
+    def _focus_first_button(self) -> None:
         """Moves the keyboard focus to a button that always exists. For use after the pressed button was removed."""
         focus(self._first_button)
 
@@ -280,7 +280,7 @@ class _ZonePage:
         plan = replace(plan, warnings=(*warnings, *plan.warnings))
         if await confirm_write(self._ctx, plan, self._ctx.client.put, _zone_of(draft), expected=draft.revision):
             await self._reload()
-            self._focus()
+            self._focus_first_button()
             ui.notify(self._t("Applied. DNS answers with the new records."), type="positive")
 
     async def _export(self) -> None:

@@ -57,7 +57,7 @@ ALL_DOWN_RULES = ("all_of_default_line", "all_of_first_pool", "last_good", "give
 SKIPPING_STEPS = ("pool_down", "pools_down", "address_down", "addresses_down")
 """Steps of a choice that skip members which would otherwise be in the answer."""
 
-SHARED = ("in_turn", "by_weight", "by_network")
+SHARING_STEPS = ("in_turn", "by_weight", "by_network")
 """Steps of a choice that divide the queries among all available members."""
 
 _BY_HEALTH = {"ok": UP, "ok_alert": DEGRADED, "ok_no_monitor": NOT_MONITORED, "exceptional": DOWN}
@@ -125,7 +125,7 @@ def line_state(row: LineStatus) -> State:
         step for previous, step in pairwise(steps) if previous in SKIPPING_STEPS and step not in SKIPPING_STEPS
     }
     # If the remaining members merely share the queries, the line is degraded, but it has not failed over.
-    if row.rule_name in FAILOVER_RULES or replacing_steps.difference(SHARED):
+    if row.rule_name in FAILOVER_RULES or replacing_steps.difference(SHARING_STEPS):
         return FAILED_OVER
     return DEGRADED if replacing_steps else NORMAL
 

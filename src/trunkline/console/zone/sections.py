@@ -23,7 +23,7 @@ from trunkline.results.status import ZoneStatus
 
 
 class SigningActions(NamedTuple):
-    """What the DNSSEC section changes in the page's draft. `switch` gets whether the zone is to be signed."""
+    """What the DNSSEC section changes in the page's draft. `switch` is called with True to sign the zone."""
 
     switch: Callable[[bool], None]
     edit_move: Callable[[], Awaitable[None]]
@@ -47,8 +47,8 @@ class SigningSection(RefreshTask):
             self.switch.set_enabled(self._may_write)
             self._body = ui.element("div")
             with ui.element("div").props("role=status"):
-                self._parent = Text("p")
-                self._step = Text("p")
+                self._parent_ds_result = Text("p")
+                self._next_step = Text("p")
             self._move_check = ui.element("div")
             with ui.row().classes("actions") as move_buttons:
                 self._edit_move = ui.button(on_click=actions.edit_move).props("flat")
@@ -85,9 +85,9 @@ class SigningSection(RefreshTask):
             check = self._t("Check the move") if status.move else self._t("Check the parent")
             ui.button(check, on_click=self._check_parent).props("flat")
             if self._may_write and len(keys) == 1 and not status.move:
-                ui.button(self._t("Add a new key"), on_click=self._roll).props("flat")
+                ui.button(self._t("Add a new key"), on_click=self._add_key).props("flat")
             elif self._may_write and len(keys) > 1 and not keys[0].ends:
-                ui.button(self._t("Retire the old key"), on_click=self._retire).props("flat")
+                ui.button(self._t("Retire the old key"), on_click=self._retire_key).props("flat")
 
     def _draw_key(self, key: KeyStatus, *, is_old: bool) -> None:
         label = self._t("DS record of the old key {tag}" if is_old else "DS record of key {tag}", tag=key.tag)
@@ -99,23 +99,22 @@ class SigningSection(RefreshTask):
             Text("p", key.dnskey, "mono answer")
 
     def _clear_check(self) -> None:
-        self._parent.set_text("")
-        self._step.set_text("")
+        self._parent_ds_result.set_text("")
+        self._next_step.set_text("")
         self._move_check.clear()
 
     async def _check_parent(self) -> None:
         is_moving = _move_of(self._shown) is not None
         self._clear_check()
         if is_moving:
-            self._parent.set_text(self._t("Querying the parent and the other provider …"))
+            self._parent_ds_result.set_text(self._t("Querying the parent and the other provider …"))
         else:
-            self._parent.set_text(self._t("Asking the parent …"))
+            self._parent_ds_result.set_text(self._t("Asking the parent …"))
         client = self._ctx.client
         step = ""
+        check = client.check_move if is_moving and self._may_write else client.parent_ds
         try:
-            parent = await self._ctx.call(
-                client.check_move if is_moving and self._may_write else client.parent_ds, self._zone
-            )
+            parent = await self._ctx.call(check, self._zone)
             if parent.move:
                 with self._move_check.clear():
                     draw_move_check(self._t, parent.move)
@@ -124,16 +123,16 @@ class SigningSection(RefreshTask):
                 step = self._t("Next: {step}", step=self._t.reason(parent.next_reason))
         except TrunklineError as error:
             text = self._t.refusal(error)
-        self._parent.set_text(text)
-        self._step.set_text(step)
+        self._parent_ds_result.set_text(text)
+        self._next_step.set_text(step)
 
-    async def _roll(self) -> None:
+    async def _add_key(self) -> None:
         if await self._ctx.try_call(self._ctx.client.roll_key, self._zone):
-            self.request()
+            self.request()  # reads the status again, and redraws the section
 
-    async def _retire(self) -> None:
+    async def _retire_key(self) -> None:
         if await self._ctx.try_call(self._ctx.client.retire_key, self._zone):
-            self.request()
+            self.request()  # reads the status again, and redraws the section
 
 
 def _move_of(status: ZoneSigningStatus | None) -> MoveStatus | None:
@@ -204,6 +203,6 @@ class DynamicRecords:
             await self._ctx.try_call(self._ctx.client.delete_dynamic_records, full_name, type_)
 
 
-def is_only_updated(before: Zone, after: Zone) -> bool:
+def differs_only_in_dynamic_records(before: Zone, after: Zone) -> bool:
     """Whether two versions of a zone differ only in their records from dynamic updates."""
     return before.model_copy(update={"dynamic_records": after.dynamic_records}) == after
