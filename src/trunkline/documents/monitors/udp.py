@@ -5,33 +5,14 @@ Without an expected reply only a refused port counts as down, because many UDP s
 
 from __future__ import annotations
 
-from typing import Annotated, Literal
+from typing import Literal
 
-from pydantic import AfterValidator, Field, StringConstraints
+from pydantic import Field
 
 from trunkline.documents.monitors.monitor import PortMonitor
+from trunkline.documents.monitors.payload import Payload, payload_bytes
 from trunkline.documents.monitors.requests import CheckResult, UdpReply, UdpRequest, round_milliseconds
 from trunkline.reasons.reason import Reason
-
-
-def _payload(value: str) -> str:
-    if value.startswith(HEX):
-        try:
-            bytes.fromhex(value.removeprefix(HEX))
-        except ValueError:
-            raise ValueError(Reason("not_hexadecimal", given=repr(value))) from None
-    return value
-
-
-HEX = "hex:"
-
-Payload = Annotated[str, StringConstraints(strip_whitespace=False), AfterValidator(_payload)]
-"""The payload of a datagram: text, including line ends, or `hex:` with pairs of digits."""
-
-
-def payload_bytes(payload: str) -> bytes:
-    """The bytes of a Payload; text is encoded in UTF-8."""
-    return bytes.fromhex(payload.removeprefix(HEX)) if payload.startswith(HEX) else payload.encode()
 
 
 class UdpMonitor(PortMonitor):
