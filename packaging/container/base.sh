@@ -17,5 +17,5 @@ if [ -n "${BUILD_TAR:-}" ]; then # called by mmdebstrap, with the folder of the 
 fi
 
 mkdir -p "$2"
-BUILD_TAR=$2/build.tar mmdebstrap --quiet --variant=essential --include=python3-venv,ca-certificates,binutils \
+BUILD_TAR=$2/build.tar mmdebstrap --quiet --variant=essential --include=python3-venv,ca-certificates,libstdc++6,binutils \
     --dpkgopt=force-unsafe-io --customize-hook="$PWD/packaging/container/base.sh" "$1" "$2/run.tar"

@@ -38,10 +38,10 @@ scripts:
 
 overrides:
   deb:
-    depends: [python3 (>= 3.11), python3 (<< 3.15), libc6 (>= 2.28), passwd, procps]
+    depends: [python3 (>= 3.11), python3 (<< 3.15), libc6 (>= 2.28), libstdc++6, passwd, procps]
     recommends: [ca-certificates]
   rpm:
-    depends: [python3 >= 3.11, python3 < 3.15, glibc >= 2.28, shadow-utils]
+    depends: [python3 >= 3.11, python3 < 3.15, glibc >= 2.28, libstdc++, shadow-utils]
     recommends: [ca-certificates]
 
 deb:
