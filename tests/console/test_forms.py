@@ -54,6 +54,7 @@ def test_every_field_of_a_form_exists_and_has_texts_in_both_languages(kind: str)
         ("access_domain", {"all_down": "records"}, {"all_down_records"}),
         ("address", {"mode": "manual"}, {"manual_status"}),
         ("address", {"monitors": [{}, {}]}, {"judgement"}),
+        ("monitor", {"tls": True}, {"verify", "ca_certificate", "tls_name", "client_certificate", "client_key"}),
         ("monitor", {"certificate_days": 14, "method": "POST"}, {"certificate_fails", "request_body"}),
     ],
 )

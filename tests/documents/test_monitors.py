@@ -200,6 +200,8 @@ def test_every_protocol_has_a_section_with_its_fields_and_an_example(protocol: s
     example, *_ = re.findall(r"```yaml\n(.*?)```", section, re.DOTALL)
     (written,) = read_texts([(f"{protocol}.md", example)])
     assert type(written.document) is PROTOCOLS[protocol]
+    if "#tls)" in section:
+        section += pages.partition("\n## TLS\n")[2].partition("\n## ")[0]
     inherited = PROTOCOLS["http"] if protocol == "https" else Monitor
     own = PROTOCOLS[protocol].model_fields.keys() - inherited.model_fields.keys()
     assert [name for name in own if f"`{name}`" not in section] == []

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from pathlib import Path
+from typing import Any
 
 import trustme
 
@@ -18,3 +19,10 @@ def renew(authority: trustme.CA, folder: Path) -> None:
 def tls_options(folder: Path) -> list[str]:
     """The options of a server that uses the certificate in this folder."""
     return ["--tls-cert", str(folder / "cert.pem"), "--tls-key", str(folder / "key.pem")]
+
+
+def client_fields(authority: trustme.CA, **validity: Any) -> dict[str, str]:
+    """The fields of a monitor for a new client certificate with the common name `checks`."""
+    issued = authority.issue_cert("checks.example.com", common_name="checks", **validity)
+    chain = "".join(certificate.bytes().decode() for certificate in issued.cert_chain_pems)
+    return {"client_certificate": chain, "client_key": issued.private_key_pem.bytes().decode()}

@@ -27,7 +27,7 @@ from trunkline.documents.document import Document
 from trunkline.documents.kinds import SECTIONS
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.reading.value_errors import coerced_booleans
-from trunkline.documents.secrets import without_secrets
+from trunkline.documents.secrets import without_private_key, without_secrets
 from trunkline.documents.zones.zone import Zone
 from trunkline.documents.zones.zone_file import write_zone_file
 from trunkline.errors import DocumentError, NotFound, Problem
@@ -141,7 +141,7 @@ class Resource:
 
 def shown_to(caller: Principal, document: Document) -> Document:
     """The object, without the secrets that the caller may not read."""
-    return document if reads_secrets(caller.role, document.kind) else without_secrets(document)
+    return without_private_key(document) if reads_secrets(caller.role, document.kind) else without_secrets(document)
 
 
 def name_in_path(text: str) -> str:

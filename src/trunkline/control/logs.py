@@ -12,7 +12,7 @@ from pydantic import TypeAdapter
 
 from trunkline.control.roles import readers, reads_secrets
 from trunkline.documents.kinds import KINDS, SECTION_OF
-from trunkline.documents.secrets import body_without_secrets
+from trunkline.documents.secrets import body_without_private_key, body_without_secrets
 from trunkline.documents.token import Role
 from trunkline.node.moments import moment_entry
 from trunkline.node.node import Node
@@ -171,4 +171,4 @@ def _visible_body(kind: str, body: Body | None, reader: Role) -> Body | None:
     if kind not in SECTION_OF or reader not in readers(kind):
         return {}
     fields = fields_of(body)
-    return fields if reads_secrets(reader, kind) else body_without_secrets(kind, fields)
+    return body_without_private_key(fields) if reads_secrets(reader, kind) else body_without_secrets(kind, fields)

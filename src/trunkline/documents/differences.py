@@ -17,7 +17,7 @@ from trunkline.documents.document import Document, Part
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.reading.secret_values import HIDDEN
 from trunkline.documents.reference import Share
-from trunkline.documents.secrets import hidden_field, is_secret_header
+from trunkline.documents.secrets import SECRET_FIELDS, hidden_field, is_secret_header
 from trunkline.documents.zones.zone import RECORD_FIELDS, RecordSet, Zone, changed_records
 
 NAMES = ("pool", "address", "monitor", "title")
@@ -119,7 +119,7 @@ def _part_changes(prefix: str, before: Part, after: Part) -> Iterator[FieldChang
             continue
         if name in RECORD_FIELDS and isinstance(before, Zone) and isinstance(after, Zone):
             yield from _record_changes(before, after, name)
-        elif name in ("url", "secret"):
+        elif name in SECRET_FIELDS:
             yield FieldChange(f"{prefix}{name}", HIDDEN if old else None, HIDDEN if new else None)
         else:
             yield from _value_changes(f"{prefix}{name}", old, new)

@@ -1,21 +1,21 @@
 """The secrets in documents, and the placeholder that is shown instead.
 
-Secrets are the URLs of alert channels, the values of headers whose names suggest credentials, request bodies that
-contain such names, and TSIG keys. A document that is written with a placeholder keeps the stored secret.
+Secrets are the URLs of alert channels, the values of headers whose names suggest credentials, request bodies and
+payloads that contain such names, TSIG keys, and the keys of client certificates. A document that is written with a
+placeholder keeps the stored secret.
 """
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, TypeVar, cast
 
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import Channel, ContactGroup
 from trunkline.documents.document import Document
-from trunkline.documents.monitors.http import WebMonitor
 from trunkline.documents.monitors.monitor import Monitor
-from trunkline.documents.reading.secret_values import HIDDEN
+from trunkline.documents.monitors.tls import TlsMonitor
+from trunkline.documents.reading.secret_values import CREDENTIAL_WORDS, HIDDEN, is_secret_payload
 from trunkline.documents.zones.primaries import TsigKey
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError, Problem
@@ -23,7 +23,11 @@ from trunkline.reasons.reason import Reason
 
 D = TypeVar("D", bound=Document)
 
-_SECRET_HEADER = re.compile("auth|cookie|token|secret|pass|key|session|credential|signature", re.IGNORECASE)
+SECRET_FIELDS = ("url", "secret", "client_key")
+"""Fields whose values are always secrets."""
+
+_MONITOR_TEXTS = ("request_body", "send", "client_key")
+"""The fields of monitors that are hidden as a whole if they have a secret."""
 
 _WITH_SECRETS = (Monitor.kind, Zone.kind)
 _WITH_PLACEHOLDERS = (*_WITH_SECRETS, ContactGroup.kind)
@@ -33,17 +37,19 @@ _RECORD_FIELDS = ("records", "dynamic_records")
 
 def is_secret_header(name: str) -> bool:
     """Whether the value of a header is a secret, as for Authorization, Cookie or X-Api-Key."""
-    return _SECRET_HEADER.search(name) is not None
+    return CREDENTIAL_WORDS.search(name) is not None
 
 
 def hidden_field(name: str, value: Any) -> Any:
     """The value of a field of any document or part, with placeholders for the secrets in it."""
-    if name in ("url", "secret"):
+    if name in SECRET_FIELDS:
         return HIDDEN if value else value
     if name == "headers" and isinstance(value, Mapping):
         return {header: HIDDEN if is_secret_header(header) else text for header, text in value.items()}
     if name == "request_body" and isinstance(value, str):
-        return HIDDEN if _SECRET_HEADER.search(value) else value
+        return HIDDEN if CREDENTIAL_WORDS.search(value) else value
+    if name == "send" and isinstance(value, str):
+        return HIDDEN if is_secret_payload(value) else value
     if isinstance(value, Mapping):
         return {key: hidden_field(key, member) for key, member in value.items()}
     if name in _RECORD_FIELDS or not isinstance(value, list | tuple):
@@ -53,8 +59,9 @@ def hidden_field(name: str, value: Any) -> Any:
 
 def without_secrets(document: D) -> D:
     """The document with a placeholder for each secret."""
-    if isinstance(document, WebMonitor):
-        hidden = {name: hidden_field(name, getattr(document, name)) for name in ("headers", "request_body")}
+    if isinstance(document, Monitor):
+        names = type(document).model_fields.keys() & {"headers", *_MONITOR_TEXTS}
+        hidden = {name: hidden_field(name, getattr(document, name)) for name in names}
         return document.model_copy(update=hidden)
     if isinstance(document, ContactGroup):
         channels = (
@@ -64,6 +71,18 @@ def without_secrets(document: D) -> D:
     if isinstance(document, Zone) and (document.tsig or document.updates):
         return cast(D, _with_secrets(document, lambda key: HIDDEN))
     return document
+
+
+def without_private_key(document: D) -> D:
+    """The document with a placeholder for the key of its client certificate, which no role may read."""
+    if isinstance(document, TlsMonitor) and document.client_key:
+        return document.model_copy(update={"client_key": HIDDEN})
+    return document
+
+
+def body_without_private_key(body: Mapping[str, Any]) -> Mapping[str, Any]:
+    """A stored body with a placeholder for the key of its client certificate."""
+    return {**body, "client_key": HIDDEN} if body.get("client_key") else body
 
 
 def _with_secrets(zone: Zone, secret_of: Callable[[TsigKey], str]) -> Zone:
@@ -102,8 +121,8 @@ def with_stored_secrets(documents: Iterable[Document], stored: Config) -> list[D
 
 def _restored(document: Document, stored: Document | None) -> tuple[Document, list[str]]:
     """The document with its stored secrets, and the fields whose placeholders stand for nothing."""
-    if isinstance(document, WebMonitor):
-        return _with_stored_credentials(document, stored if isinstance(stored, WebMonitor) else None)
+    if isinstance(document, Monitor):
+        return _with_stored_credentials(document, stored)
     if isinstance(document, ContactGroup):
         return _with_stored_urls(document, stored.channels if isinstance(stored, ContactGroup) else ())
     if isinstance(document, Zone):
@@ -111,25 +130,35 @@ def _restored(document: Document, stored: Document | None) -> tuple[Document, li
     return document, []
 
 
-def _with_stored_credentials(monitor: WebMonitor, stored: WebMonitor | None) -> tuple[WebMonitor, list[str]]:
-    """Restores secret headers and the request body."""
-    if monitor.request_body != HIDDEN and HIDDEN not in monitor.headers.values():
-        return monitor, []
-    stored_headers = {name.lower(): value for name, value in stored.headers.items()} if stored else {}
-    headers = dict(monitor.headers)
+def _with_stored_credentials(monitor: Monitor, stored: Document | None) -> tuple[Monitor, list[str]]:
+    """Restores secret headers, the request body, the payload and the key of the client certificate."""
+    restored: dict[str, Any] = {}
+    missing: list[str] = []
+    headers = getattr(monitor, "headers", {})
+    if HIDDEN in headers.values():
+        restored["headers"], missing = _with_stored_headers(headers, getattr(stored, "headers", {}))
+    for name in _MONITOR_TEXTS:
+        if getattr(monitor, name, None) != HIDDEN:
+            continue
+        if secret := getattr(stored, name, None):
+            restored[name] = secret
+        else:
+            missing.append(name)
+    return monitor.model_copy(update=restored) if restored else monitor, missing
+
+
+def _with_stored_headers(headers: Mapping[str, str], stored: Mapping[str, str]) -> tuple[dict[str, str], list[str]]:
+    """Restores the values of secret headers. Their names are the same in upper and lower case."""
+    stored_values = {name.lower(): value for name, value in stored.items()}
+    restored = dict(headers)
     missing = []
-    for name, value in monitor.headers.items():
+    for name, value in headers.items():
         if value == HIDDEN and is_secret_header(name):
-            if name.lower() in stored_headers:
-                headers[name] = stored_headers[name.lower()]
+            if name.lower() in stored_values:
+                restored[name] = stored_values[name.lower()]
             else:
                 missing.append(f"headers.{name}")
-    body = monitor.request_body
-    if body == HIDDEN:
-        body = stored.request_body if stored else ""
-        if not body:
-            missing.append("request_body")
-    return monitor.model_copy(update={"headers": headers, "request_body": body}), missing
+    return restored, missing
 
 
 def _with_stored_urls(group: ContactGroup, stored: Sequence[Channel]) -> tuple[ContactGroup, list[str]]:

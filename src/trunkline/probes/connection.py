@@ -7,18 +7,23 @@ between versions, and refuse servers that browsers and curl accept.
 from __future__ import annotations
 
 import asyncio
+import os
 import ssl
 import time
-from functools import cache
+from functools import lru_cache
 from typing import cast
 
 from trunkline.documents.monitors.requests import TlsOptions
+from trunkline.errors import CannotProbe
 from trunkline.probes.errors import HungUp
 from trunkline.probes.local_cause import require_unreserved
 from trunkline.reasons.reason import Reason
 
 MAX_BUFFERED_BYTES = 65_536
 """Maximum number of received bytes that are buffered. Reading from the server is paused above this."""
+
+MAX_CONTEXTS = 4096
+"""Number of different TLS settings that are cached."""
 
 _NO_NAME = "0.0.0.0"
 """As the server name, this leaves SNI out of the handshake: an IP address is never sent (RFC 6066 section 3)."""
@@ -50,8 +55,14 @@ class Connection(asyncio.Protocol):
         self._reader: asyncio.Future[None] | None = None
 
     def write(self, data: bytes) -> None:
-        """Sends data without waiting."""
-        self.transport.write(data)
+        """Sends data without waiting, unless the connection is closed."""
+        if data and not self.transport.is_closing():
+            self.transport.write(data)
+
+    @property
+    def unread(self) -> bytes:
+        """The data that the next `read` would return at once."""
+        return bytes(self._received)
 
     async def read(self) -> bytes:
         """Returns the data received since the last call, and waits if there is none. Empty if the server has closed the
@@ -98,15 +109,18 @@ async def connect(
 ) -> Connection:
     """Connects to an IP address. The caller has to close the connection.
 
-    `name` is the server name for SNI, and `alpn` the application protocol (RFC 7301). `source` is the local address of
-    a connection without TLS; if it is None, the system selects the address.
+    `name` is the server name, unless `tls` has one. `alpn` is the application protocol (RFC 7301), or empty. `source`
+    is the local address of a connection without TLS; if it is None, the system selects the address.
     """
     loop = asyncio.get_running_loop()
     if tls is None:
         local_address = (source, 0) if source else None
         transport, connection = await loop.create_connection(Connection, address, port, local_addr=local_address)
     else:
-        context = tls_context(tls.verify, alpn)
+        if tls.client_certificate and _expiry_of(tls.client_certificate) < time.time():
+            raise CannotProbe(Reason("client_certificate_expired"))  # all servers would refuse it, and seem to be down
+        context = tls_context(tls.verify, alpn, tls.ca_certificate, tls.client_certificate, tls.client_key)
+        name = tls.name or name
         server = name if tls.sni and _is_valid_sni(name) else _NO_NAME
         try:
             transport, connection = await loop.create_connection(
@@ -148,21 +162,51 @@ def certificate_left(connection: Connection) -> float | None:
         return None
 
 
-@cache
-def tls_context(verify: bool, alpn: str) -> ssl.SSLContext:
+@lru_cache(MAX_CONTEXTS)
+def _expiry_of(certificates: str) -> float:
+    """When the first certificate of a text in PEM expires, in seconds since the epoch."""
+    from cryptography import x509  # a large module that few monitors need
+
+    return x509.load_pem_x509_certificate(certificates.encode()).not_valid_after_utc.timestamp()
+
+
+@lru_cache(MAX_CONTEXTS)
+def tls_context(
+    verify: bool, alpn: str, ca_certificate: str | None, client_certificate: str | None, client_key: str | None
+) -> ssl.SSLContext:
     """The context for all checks with these settings. Cached, because creating one takes longer than a handshake.
 
-    It trusts the certificate authorities of this machine, or those in SSL_CERT_FILE.
+    Without `ca_certificate`, it trusts the certificate authorities of this machine, or those in SSL_CERT_FILE. Raises
+    CannotProbe if OpenSSL refuses a certificate or the key.
     """
-    context = ssl.create_default_context()
-    context.set_alpn_protocols([alpn])
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    if alpn:
+        context.set_alpn_protocols([alpn])
     if verify:
         context.verify_flags = _VERIFY_FLAGS
         context.set_ciphers(SECURE_CIPHERS)
-        return context
-    context.check_hostname = False
-    context.verify_mode = ssl.CERT_NONE
-    context.minimum_version = ssl.TLSVersion.MINIMUM_SUPPORTED
-    context.options |= _LEGACY_SERVER_CONNECT
-    context.set_ciphers(PERMISSIVE_CIPHERS)
+    else:
+        context.check_hostname = False
+        context.verify_mode = ssl.CERT_NONE
+        context.minimum_version = ssl.TLSVersion.MINIMUM_SUPPORTED
+        context.options |= _LEGACY_SERVER_CONNECT
+        context.set_ciphers(PERMISSIVE_CIPHERS)
+    try:
+        if ca_certificate:  # Python refuses other scripts, even in the comments between certificates
+            context.load_verify_locations(cadata=ca_certificate.encode("ascii", "replace").decode())
+        elif verify:
+            context.load_default_certs()
+        if client_certificate:
+            _load_client_certificate(context, f"{client_certificate}\n{client_key}\n")
+    except ssl.SSLError as error:
+        cause = (error.reason or str(error)).replace("_", " ").lower()
+        raise CannotProbe(Reason("certificates_unusable", error=cause)) from None
     return context
+
+
+def _load_client_certificate(context: ssl.SSLContext, certificates_and_key: str) -> None:
+    """Python reads keys only from files. This file is in memory, so that the key does not reach the disk."""
+    with os.fdopen(os.memfd_create("client-certificate"), "w", encoding="utf-8") as file:
+        file.write(certificates_and_key)
+        file.flush()
+        context.load_cert_chain(f"/proc/self/fd/{file.fileno()}", password="")

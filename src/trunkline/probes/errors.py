@@ -82,6 +82,12 @@ _HANDSHAKE_ERRORS = {
     "UNSUPPORTED_PROTOCOL": "tls_version_refused",
     "SSLV3_ALERT_HANDSHAKE_FAILURE": "tls_handshake_refused",
     "TLSV13_ALERT_CERTIFICATE_REQUIRED": "tls_client_certificate",
+    "TLSV1_ALERT_UNKNOWN_CA": "tls_client_certificate_refused",
+    "SSLV3_ALERT_BAD_CERTIFICATE": "tls_client_certificate_refused",
+    "SSLV3_ALERT_CERTIFICATE_UNKNOWN": "tls_client_certificate_refused",
+    "SSLV3_ALERT_CERTIFICATE_EXPIRED": "tls_client_certificate_refused",
+    "SSLV3_ALERT_CERTIFICATE_REVOKED": "tls_client_certificate_refused",
+    "SSLV3_ALERT_UNSUPPORTED_CERTIFICATE": "tls_client_certificate_refused",
 }
 """The reasons for OpenSSL's names of errors. The first four are for a response that is not TLS."""
 

@@ -177,7 +177,8 @@ def _next_hop(hop: _Hop, first: _Hop, reply: HttpReply) -> _Hop:
 
     It goes to the checked endpoint if the host is the same as in the first request; other hosts are resolved.
 
-    The monitor's headers and body may contain secrets. They are not sent to other hosts, nor from HTTPS to HTTP.
+    The monitor's headers and body may contain secrets. They are not sent to other hosts, nor from HTTPS to HTTP. Its
+    TLS name and client certificate are only for the first host.
     """
     location = quote(reply.headers["location"].encode("latin-1"), safe=_URL_CHARACTERS)
     try:
@@ -197,6 +198,8 @@ def _next_hop(hop: _Hop, first: _Hop, reply: HttpReply) -> _Hop:
     becomes_get = _becomes_get(hop.request.method, reply.status)
     path = url.path or "/"
     tls = first.request.tls or TlsOptions()
+    if not is_first_host:
+        tls = replace(tls, name=None, client_certificate=None, client_key=None)
     request = replace(
         hop.request,
         target=f"{path}?{url.query}" if url.query else path,

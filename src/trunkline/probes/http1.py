@@ -78,6 +78,7 @@ class _Reply:
 
     def __init__(self, method: str, read: int) -> None:
         self.head: Head | None = None
+        self._head_bytes = b""
         self._method = method
         self._needed = read
         self._parsed_size = 0
@@ -92,7 +93,8 @@ class _Reply:
     def so_far(self, began: float) -> HttpReply:
         """The part of the response that has arrived. Call this only when the head is complete."""
         assert self.head
-        return HttpReply(self.head.status, self._head_received_at - began, self.head.headers, bytes(self._content))
+        latency = self._head_received_at - began
+        return HttpReply(self.head.status, latency, self.head.headers, bytes(self._content), head=self._head_bytes)
 
     def take(self, data: bytes) -> None:
         """Adds data; empty data means the end of the connection. Raises BadReply."""
@@ -109,7 +111,8 @@ class _Reply:
         self._data += data
         while end := end_of_head(self._data, searched):
             self._require_short_head(end)
-            head = read_head(self._data[:end])
+            self._head_bytes = bytes(self._data[:end])
+            head = read_head(self._head_bytes)
             del self._data[:end]
             self._parsed_size += end
             searched = 0

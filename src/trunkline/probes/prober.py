@@ -32,7 +32,9 @@ from trunkline.probes.errors import (
 )
 from trunkline.probes.http import send_request
 from trunkline.probes.local_cause import LocalCause
+from trunkline.probes.searches import run_search
 from trunkline.probes.target import Target, family_of, try_in_turn
+from trunkline.probes.tcp import converse
 from trunkline.probes.time_limit import TimeLimit
 from trunkline.probes.transports import connect, echo, exchange
 from trunkline.reasons.reason import Reason, reason_of, several
@@ -208,13 +210,13 @@ async def _check(monitor: Monitor, target: Target, limit: TimeLimit, seconds: fl
             finding = request.judge(datagram)
             latency = datagram.latency
         case TcpRequest():
-            async with limit:
-                connected = await connect(target)
-            finding = request.judge(connected)
-            latency = connected.latency
+            received = await converse(request, target, limit, seconds)
+            finding = await run_search(request.judge, received, request.pattern_size * len(received.data))
+            latency = received.latency
         case HttpRequest():
             reply = await _response(request, target, limit)
-            finding = request.judge(reply)
+            size = len(reply.head) + len(reply.body)
+            finding = await run_search(request.judge, reply, request.pattern_size * size)
             latency = reply.latency
         case _:
             raise CannotProbe(Reason("no_transport", protocol=monitor.protocol, kind=type(request).__name__))

@@ -148,6 +148,13 @@ TEMPLATES: Mapping[str, str] = {
     "connected": "connected in {milliseconds} ms",
     "answered": "answered in {milliseconds} ms",
     "other_answer": "the reply of {size} bytes does not begin as expected",
+    "tcp_other_reply": "received {received}[ within {seconds} s] (expected {expected})",
+    "tcp_no_reply": "connected, but no reply within {seconds} s (expected {expected})",
+    "tcp_closed": "the server closed the connection without a reply (expected {expected})",
+    "expected_beginning": "a reply that begins with {wanted}",
+    "expected_match": "a match for the pattern {pattern}",
+    "expected_no_match": "no match for the pattern {pattern}",
+    "expected_reply": "any reply",
     "packets_back": "{received} of {sent} packets came back, in {milliseconds} ms on average",
     "packets_lost": "{lost} of {sent} packets lost (expected below {per_cent} %)",
     "no_packet": "no packet came back within {seconds} s[: {cause}]",
@@ -156,6 +163,13 @@ TEMPLATES: Mapping[str, str] = {
     "http_without_text": "HTTP {status}, but the text {wanted} is not in the first 64 KiB",
     "http_text_late": "HTTP {status}, but the text {wanted} is not in the part of the page that arrived within "
     "{seconds} s",
+    "http_status_unlisted": "HTTP {status} (expected {codes:, })",
+    "http_with_text": "HTTP {status}, but the body contains {unwanted}, which must be absent",
+    "http_with_pattern": "HTTP {status}, but the response matches the pattern {pattern}, which must be absent",
+    "http_without_pattern": "HTTP {status}, but the pattern {pattern} does not match in the first {size:,} bytes"
+    "[, which arrived within {seconds} s]",
+    "http_body_late": "HTTP {status}, but the body did not end within {seconds} s, so the rest may contain what must "
+    "be absent",
     "http_encoded": "HTTP {status}, but its body has an encoding that cannot be searched",
     "certificate_expired": "the certificate has expired",
     "certificate_expires_today": "the certificate expires in less than a day",
@@ -185,7 +199,7 @@ TEMPLATES: Mapping[str, str] = {
     "certificate_untrusted": "its certificate is not trusted: {error}",
     "certificate_not_yet_valid": "the certificate is not valid yet",
     "certificate_self_signed": "it is a self-signed certificate",
-    "certificate_of_unknown_authority": "it is not signed by an authority that this machine trusts, or the server "
+    "certificate_of_unknown_authority": "it is not signed by an authority that this check trusts, or the server "
     "does not send the intermediate certificates",
     "certificate_of_other_name": "the certificate is not valid for '{name}'",
     "port_without_tls": "this port does not speak TLS",
@@ -196,6 +210,9 @@ TEMPLATES: Mapping[str, str] = {
     "tls_handshake_refused": "the server refuses the TLS handshake: it may need a host name (SNI), a client "
     "certificate or other ciphers",
     "tls_client_certificate": "the server requires a client certificate",
+    "tls_client_certificate_refused": "the server refuses the client certificate",
+    "client_certificate_expired": "the monitor's client certificate has expired: renew it",
+    "certificates_unusable": "OpenSSL refuses the monitor's certificates or key: {error}",
     "tls_failed": "TLS handshake failed: {error}",
     "name_unknown": "its name cannot be resolved: {error}",
     "name_late": "its name did not resolve in time, although other names do",

@@ -111,6 +111,22 @@ PROBLEMS: Mapping[str, str] = {
     "verify_needs_tls": "verify needs tls, because there is no certificate without it",
     "verify_needs_sni": "verify needs sni, because it compares the certificate with the name that sni sends",
     "certificate_fails_needs_days": "certificate_fails needs certificate_days, the number of days before it expires",
+    "setting_needs": "{field} needs `{other}` | set that too, or remove {field}",
+    "two_status_rules": "status_codes replaces status_threshold | remove one of them",
+    "invalid_status_code": "{given} is not a status code or a range of them | write 200, 200-299 or 2xx, from 100 "
+    "to 599",
+    "invalid_pattern": "is not a valid pattern: {error} | use the syntax of RE2, which has no backreferences or "
+    "lookaround; a backslash makes a special character literal",
+    "pattern_too_large": "is too complex, so a search could take seconds | use * or + instead of large counts of "
+    "repetitions",
+    "not_a_server_name": "{given} is not a host name or IP address: {cause} | write only the name, without a port",
+    "not_pem_certificate": "is not a certificate in PEM | enter the content of the file, from "
+    "-----BEGIN CERTIFICATE-----, not its name",
+    "not_pem_key": "is not a private key in PEM | enter the content of the file with all its line breaks, not its name",
+    "key_among_certificates": "contains a private key, which viewers could read in this field | move the key to client_key",
+    "key_has_password": "is protected by a password | remove the password with `openssl pkey -in FILE`",
+    "key_of_other_certificate": "does not belong to the first certificate in client_certificate | enter the key of "
+    "that certificate, and put intermediate certificates after it",
     "not_hexadecimal": "{given} is not hexadecimal: write pairs of digits, as in 'hex: 00 ff'",
     "not_a_record_type": "{given} is not a record type: write A, AAAA, SOA, TXT …",
     "not_a_queried_type": "{given} is not a type that records can have",

@@ -8,6 +8,7 @@ from dataclasses import replace
 from nicegui import ui
 
 from trunkline.client import Json
+from trunkline.console.forms.escapes import with_escapes, without_escapes
 from trunkline.console.forms.members import MemberTable
 from trunkline.console.forms.related import FormContent, failover_time
 from trunkline.console.labels.layout import LAYOUTS, Field, can_stick
@@ -16,6 +17,13 @@ from trunkline.console.parts.formatting import field_label
 from trunkline.console.parts.widgets import Text
 from trunkline.documents.kinds import KINDS
 from trunkline.errors import TrunklineError
+
+
+def _read(field: Field, schema: Schema, typed: str) -> Json:
+    """The value for the text of an input."""
+    if field.entry == "escaped":
+        return without_escapes(typed)
+    return typed if field.entry == "exact" else schema.read(typed)
 
 
 class Controls:
@@ -84,10 +92,14 @@ class Controls:
             return ui.switch(label, value=bool(value), on_change=lambda event: self._set(field.name, bool(event.value)))
         if field.documents or field.choices or schema.enum:
             return self._draw_choice(field, schema, label, hint, value)
-        draw = self.fields.lines if schema.type in ("array", "object") else self.fields.text
-        text = draw(field.name, label, value=input_text(value), hint=hint)
+        has_lines = schema.type in ("array", "object") or field.entry == "lines"
+        draw = self.fields.lines if has_lines else self.fields.text
+        shown = input_text(value)
+        if field.entry == "escaped":
+            shown = with_escapes(shown)
+        text = draw(field.name, label, value=shown, hint=hint)
         text.props.set_optional("suffix", self._t(field.unit) if field.unit else None)
-        return text.on_value_change(lambda event: self._set(field.name, schema.read(event.value or "")))
+        return text.on_value_change(lambda event: self._set(field.name, _read(field, schema, event.value or "")))
 
     def _draw_choice(self, field: Field, schema: Schema, label: str, hint: str, value: Json) -> ui.element:
         is_multiple = schema.type == "array"

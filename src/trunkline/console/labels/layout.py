@@ -5,10 +5,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
+from typing import Literal
 
 from trunkline.client import Json
 from trunkline.console.i18n import JUDGEMENT
 from trunkline.documents.monitors.monitor import PROTOCOLS
+from trunkline.documents.monitors.tls import TLS_FIELDS
 from trunkline.policies import all_policies
 
 Values = Mapping[str, Json]
@@ -21,6 +23,9 @@ class Field:
 
     `choices` is value → label. `documents` is the kind of the documents to choose from. The input is hidden unless it
     `applies` to the form's content. With `only_new`, it appears only in the form of a new document.
+
+    `entry` is how a text is typed. `exact` keeps spaces at its ends, `escaped` also has `\\r` and `\\n` for line ends,
+    and `lines` has several lines.
     """
 
     name: str
@@ -31,6 +36,7 @@ class Field:
     documents: str = ""
     applies: Callable[[Values], bool] = lambda values: True
     only_new: bool = False
+    entry: Literal["plain", "exact", "escaped", "lines"] = "plain"
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,6 +65,11 @@ def _policy_has(property_name: str) -> Callable[[Values], bool]:
 
 def _field_is(name: str, *wanted: Json) -> Callable[[Values], bool]:
     return lambda values: values.get(name) in wanted
+
+
+def _uses_tls(values: Values) -> bool:
+    """Whether a monitor uses TLS, or still has a setting for it that the user has to remove."""
+    return values.get("protocol") == "https" or any(values.get(name) for name in ("tls", "verify", *TLS_FIELDS))
 
 
 uses_weights = _policy_has("by_weight")
@@ -190,6 +201,8 @@ ADDRESS = Layout(
     ),
 )
 
+PAYLOAD_HINT = r"text, with \r\n for a line end, or hex: 00 ff"
+
 MONITOR = Layout(
     (
         Field("name", "Name", only_new=True),
@@ -206,8 +219,14 @@ MONITOR = Layout(
         Field("service", "Service", "empty: the server as a whole"),
         Field("query_name", "Domain name of the query"),
         Field("query_type", "Record type"),
-        Field("send", "Send", "text, or hex: 00 ff"),
-        Field("expect", "Expected beginning of the reply", "empty: any reply or none, unless the port is refused"),
+        Field("send", "Send", PAYLOAD_HINT, entry="escaped"),
+        Field(
+            "expect",
+            "Expected beginning of the reply",
+            "empty: any reply or none, unless the port is refused",
+            entry="escaped",
+        ),
+        Field("quit", "Send at the end", PAYLOAD_HINT, entry="escaped"),
         Field("interval", "Interval", "from one check to the next", unit="s"),
         Field("timeout", "Timeout", unit="s"),
         Field("evaluation_count", "Failures in a row until it is down"),
@@ -225,7 +244,11 @@ MONITOR = Layout(
             "Status codes that fail",
             choices={500: "500 and above", 400: "400 and above"},
         ),
+        Field("status_codes", "Only status codes that pass", "for example 200, 300-399; empty: as chosen above"),
         Field("body_text", "Text that the response must contain"),
+        Field("absent_text", "Text that the response must not contain"),
+        Field("pattern", "Pattern that must match", "RE2; for HTTP also over status line and headers", entry="exact"),
+        Field("absent_pattern", "Pattern that must not match", entry="exact"),
         Field("method", "Method"),
         Field("headers", "Headers", "Name: value, one per line; viewers do not see credentials"),
         Field(
@@ -234,7 +257,17 @@ MONITOR = Layout(
         Field("request_body", "Request body", applies=_field_is("method", "POST", "PUT", "OPTIONS")),
         Field("follow_redirects", "Follow redirects"),
         Field("tls", "Use TLS"),
-        Field("verify", "Fail if the certificate is not trusted"),
+        Field("verify", "Fail if the certificate is not trusted", applies=_uses_tls),
+        Field("ca_certificate", "Trusted authorities", "PEM; empty: the system's", applies=_uses_tls, entry="lines"),
+        Field("tls_name", "TLS server name", "empty: the host name", applies=_uses_tls),
+        Field("client_certificate", "Client certificate", "PEM", applies=_uses_tls, entry="lines"),
+        Field(
+            "client_key",
+            "Key of the client certificate",
+            "PEM, without a password; never shown again",
+            applies=_uses_tls,
+            entry="lines",
+        ),
         Field("sni", "Send the host name (SNI)"),
         Field("certificate_days", "Warn before the certificate expires", unit="days"),
         Field(

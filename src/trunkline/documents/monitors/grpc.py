@@ -9,8 +9,8 @@ from pydantic import Field, model_validator
 
 from trunkline.documents.field_problem import FieldProblems
 from trunkline.documents.monitors.host import Host, host_problems
-from trunkline.documents.monitors.monitor import PortMonitor
-from trunkline.documents.monitors.requests import CheckResult, HttpReply, HttpRequest, TlsOptions, round_milliseconds
+from trunkline.documents.monitors.requests import CheckResult, HttpReply, HttpRequest, round_milliseconds
+from trunkline.documents.monitors.tls import TlsMonitor
 from trunkline.documents.reading.text_length import SHORT_TEXT
 from trunkline.reasons.reason import Reason
 
@@ -32,7 +32,7 @@ _REASON_OF_STATUS = {"5": "grpc_no_service", "12": "grpc_no_health"}
 """The meaning of NOT_FOUND and UNIMPLEMENTED in this protocol."""
 
 
-class GrpcMonitor(PortMonitor):
+class GrpcMonitor(TlsMonitor):
     """One call of grpc.health.v1.Health/Check."""
 
     default_port: ClassVar[int | None] = 50051
@@ -44,12 +44,11 @@ class GrpcMonitor(PortMonitor):
         description="the :authority header and the TLS server name; default: the endpoint; at most 500 characters",
     )
     tls: bool = Field(False, description="use TLS")
-    verify: bool = Field(False, description="with tls: fail if the certificate is not trusted or is for another name")
 
     @model_validator(mode="after")
-    def _verify_needs_tls(self) -> Self:
-        if self.verify and not self.tls:
-            raise ValueError(Reason("verify_needs_tls"))
+    def _tls_settings_need_tls(self) -> Self:
+        if not self.tls:
+            self.refuse_tls_settings()
         return self
 
     def request(self, token: int) -> HttpRequest:
@@ -66,13 +65,14 @@ class GrpcMonitor(PortMonitor):
             headers=HEADERS,
             body=_NOT_COMPRESSED + len(message).to_bytes(4) + message,
             read=1024,
-            tls=TlsOptions(verify=self.verify) if self.tls else None,
+            tls=self.tls_options() if self.tls else None,
             http2=True,
         )
 
     def problems(self) -> FieldProblems:
         """See Monitor.problems."""
-        return host_problems(self.host)
+        yield from super().problems()
+        yield from host_problems(self.host)
 
     def judge(self, reply: HttpReply) -> CheckResult:
         """Only SERVING counts as up."""

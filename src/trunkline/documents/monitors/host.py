@@ -43,6 +43,14 @@ def normal_host_name(name: str) -> str:
     return normal if _NAME.fullmatch(normal) else name
 
 
+def server_name(value: str) -> str:
+    """A host name or IP address for the TLS handshake, normalized. Raises ValueError if it is neither."""
+    name = normal_host_name(value)
+    if cause := _why_invalid(name):
+        raise ValueError(Reason("not_a_server_name", given=repr(value), cause=cause))
+    return name
+
+
 def host_problems(host: str | None) -> FieldProblems:
     """Yields a problem if the host name is invalid."""
     if not host:

@@ -4,22 +4,26 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Mapping
-from typing import Annotated, ClassVar, Literal, Self
+from typing import Annotated, ClassVar, Final, Literal, Self
 
 from pydantic import AfterValidator, Field, StringConstraints, field_validator, model_validator
 
 from trunkline.documents.document import HEADER_VALUE, PATH
 from trunkline.documents.field_problem import FieldProblems
 from trunkline.documents.monitors.host import Host, host_problems
-from trunkline.documents.monitors.monitor import PortMonitor
-from trunkline.documents.monitors.page_text import contains
+from trunkline.documents.monitors.page_text import contains, in_utf8
+from trunkline.documents.monitors.patterns import SEARCHED_BYTES, PatternMonitor
+from trunkline.documents.monitors.payload import quoted
 from trunkline.documents.monitors.requests import CheckResult, HttpReply, HttpRequest, TlsOptions, round_milliseconds
+from trunkline.documents.monitors.status_codes import StatusCodes, is_listed
+from trunkline.documents.monitors.tls import TlsMonitor
 from trunkline.documents.reading.text_length import ADDRESS, CONTENT, SHORT_TEXT
 from trunkline.reasons.reason import Reason, several
 
+DEFAULT_THRESHOLD: Final = 500
 MAX_REDIRECTS = 5
 BODY_LIMIT = 64 * 1024
-"""Bytes of the body that are searched for `body_text`."""
+"""Bytes of the body that are searched for texts."""
 
 DECODED = ("", "identity", "gzip", "x-gzip", "deflate")
 """Values of Content-Encoding that the HTTP client decodes."""
@@ -61,8 +65,8 @@ def _header_variable(value: str) -> str:
 HeaderVariable = Annotated[str, SHORT_TEXT, AfterValidator(_header_variable)]
 
 
-class WebMonitor(PortMonitor):
-    """The common part of http and https: one request, evaluated by its status code and by text in the body."""
+class WebMonitor(PatternMonitor):
+    """The common part of http and https: one request, evaluated by its status code, texts and patterns."""
 
     host: Annotated[Host | None, SHORT_TEXT] = Field(
         None, description="the Host header; default: the address's endpoint; at most 500 characters"
@@ -80,10 +84,20 @@ class WebMonitor(PortMonitor):
         f"names of the variables begin with {HEADER_VARIABLES}",
     )
     request_body: str = Field("", max_length=BODY_LIMIT, description="body of the request, in UTF-8")
-    status_threshold: Literal[400, 500] = Field(500, description="lowest status code that fails the check")
+    status_threshold: Literal[400, 500] = Field(
+        DEFAULT_THRESHOLD, description="lowest status code that fails the check"
+    )
+    status_codes: StatusCodes = Field(
+        (),
+        max_length=100,
+        description="the only status codes that pass, such as [200, 300-399], in place of status_threshold",
+    )
     follow_redirects: bool = Field(False, description="follow up to five redirects and check the last response")
     body_text: Annotated[str | None, CONTENT] = Field(
         None, min_length=1, description="text that the first 64 KiB of the body must contain; at most 65,536 characters"
+    )
+    absent_text: str | None = Field(
+        None, min_length=1, max_length=1000, description="text that the first 64 KiB of the body must not contain"
     )
 
     def request(self, token: int) -> HttpRequest:
@@ -96,36 +110,80 @@ class WebMonitor(PortMonitor):
             headers=self.headers,
             header_env=self.header_env,
             body=self.request_body.encode(),
-            read=BODY_LIMIT if self.body_text else 0,
+            read=BODY_LIMIT if self.body_text or self._needs_whole_body else 0,
             enough=self._is_decided,
             redirects=MAX_REDIRECTS if self.follow_redirects else 0,
             tls=self._tls(),
+            pattern_size=self.pattern_size,
         )
 
     def problems(self) -> FieldProblems:
         """See Monitor.problems."""
-        return host_problems(self.host)
+        yield from super().problems()
+        yield from host_problems(self.host)
 
     def judge(self, reply: HttpReply) -> CheckResult:
-        """The status code must be below the threshold, and the body must contain `body_text`."""
+        """The status code must be a good one, and the response must fit all texts and patterns."""
+        failure = self._status_failure(reply.status) or self._text_failure(reply) or self._pattern_failure(reply)
+        if failure:
+            return CheckResult(False, failure)
+        if reply.is_late and (self.absent_text or self.absent_pattern):
+            return CheckResult(False, Reason("http_body_late", status=reply.status, seconds=self.timeout))
+        return CheckResult(True, Reason("http_ok", status=reply.status, milliseconds=round_milliseconds(reply.latency)))
+
+    def _status_failure(self, status: int) -> Reason | None:
+        if self.status_codes and not is_listed(status, self.status_codes):
+            return Reason("http_status_unlisted", status=status, codes=tuple(map(str, self.status_codes)))
+        if not self.status_codes and status >= self.status_threshold:
+            return Reason("http_status", status=status, threshold=self.status_threshold)
+        return None
+
+    def _text_failure(self, reply: HttpReply) -> Reason | None:
         status = reply.status
-        wanted = repr(self.body_text)
-        if status >= self.status_threshold:
-            return CheckResult(False, Reason("http_status", status=status, threshold=self.status_threshold))
         if not self._has_text(reply):
+            wanted = repr(self.body_text)
             if reply.is_late:
-                return CheckResult(False, Reason("http_text_late", status=status, wanted=wanted, seconds=self.timeout))
-            if reply.headers.get("content-encoding", "").strip().lower() not in DECODED:
-                return CheckResult(False, Reason("http_encoded", status=status))
-            return CheckResult(False, Reason("http_without_text", status=status, wanted=wanted))
-        return CheckResult(True, Reason("http_ok", status=status, milliseconds=round_milliseconds(reply.latency)))
+                return Reason("http_text_late", status=status, wanted=wanted, seconds=self.timeout)
+            if _is_encoded(reply):
+                return Reason("http_encoded", status=status)
+            return Reason("http_without_text", status=status, wanted=wanted)
+        if self._needs_whole_body and reply.body and _is_encoded(reply):
+            return Reason("http_encoded", status=status)
+        if self.absent_text and contains(reply.body, reply.headers.get("content-type", ""), self.absent_text):
+            return Reason("http_with_text", status=status, unwanted=quoted(self.absent_text))
+        return None
+
+    def _pattern_failure(self, reply: HttpReply) -> Reason | None:
+        if not (self.pattern or self.absent_pattern):
+            return None
+        head = reply.head[:SEARCHED_BYTES]
+        body = reply.body[: SEARCHED_BYTES - len(head)]
+        response = in_utf8(head, "") + in_utf8(body, reply.headers.get("content-type", ""))
+        if self.absent_pattern and self.has_absent_pattern(response):
+            return Reason("http_with_pattern", status=reply.status, pattern=quoted(self.absent_pattern))
+        if self.pattern and self.lacks_pattern(response):
+            return Reason(
+                "http_without_pattern",
+                status=reply.status,
+                size=len(head) + len(body),
+                seconds=self.timeout if reply.is_late else None,
+                pattern=quoted(self.pattern),
+            )
+        return None
 
     def _has_text(self, reply: HttpReply) -> bool:
         return self.body_text is None or contains(reply.body, reply.headers.get("content-type", ""), self.body_text)
 
+    @property
+    def _needs_whole_body(self) -> bool:
+        """Patterns are searched only once, because a search can take long."""
+        return bool(self.absent_text or self.pattern or self.absent_pattern)
+
     def _is_decided(self, reply: HttpReply) -> bool:
         """Whether the rest of the body would change nothing."""
-        return reply.status >= self.status_threshold or self._has_text(reply)
+        if self._status_failure(reply.status):
+            return True
+        return not self._needs_whole_body and self._has_text(reply)
 
     def _tls(self) -> TlsOptions | None:
         return None
@@ -147,6 +205,14 @@ class WebMonitor(PortMonitor):
             raise ValueError(Reason("method_without_body", method=self.method))
         if self.body_text is not None and self.method == "HEAD":
             raise ValueError(Reason("head_without_body"))
+        if self.absent_text is not None and self.method == "HEAD":
+            raise ValueError(Reason("setting_needs", field="absent_text", other="method: GET"))
+        return self
+
+    @model_validator(mode="after")
+    def _status_has_one_rule(self) -> Self:
+        if self.status_codes and self.status_threshold != DEFAULT_THRESHOLD:
+            raise ValueError(Reason("two_status_rules"))
         return self
 
 
@@ -158,14 +224,13 @@ class HttpMonitor(WebMonitor):
     protocol: Literal["http"] = Field(description="how to check")
 
 
-class HttpsMonitor(WebMonitor):
+class HttpsMonitor(TlsMonitor, WebMonitor):
     """One request over HTTP/1.1 and TLS. Certificates are verified only with `verify`."""
 
     default_port: ClassVar[int | None] = 443
 
     protocol: Literal["https"] = Field(description="how to check")
     sni: bool = Field(True, description="send the host name in the TLS handshake (SNI)")
-    verify: bool = Field(False, description="fail if the certificate is not trusted or is for another name")
     certificate_days: int | None = Field(
         None, strict=True, ge=1, le=825, description="warn when the certificate expires within this number of days"
     )
@@ -181,15 +246,22 @@ class HttpsMonitor(WebMonitor):
         return CheckResult(result.ok and not self.certificate_fails, reason)
 
     def _tls(self) -> TlsOptions:
-        return TlsOptions(sni=self.sni, verify=self.verify, read_expiry=self.certificate_days is not None)
+        return self.tls_options(sni=self.sni, read_expiry=self.certificate_days is not None)
 
     @model_validator(mode="after")
     def _check_tls_options(self) -> Self:
         if self.verify and not self.sni:
             raise ValueError(Reason("verify_needs_sni"))
+        if self.tls_name and not self.sni:
+            raise ValueError(Reason("setting_needs", field="tls_name", other="sni: true"))
         if self.certificate_fails and self.certificate_days is None:
             raise ValueError(Reason("certificate_fails_needs_days"))
         return self
+
+
+def _is_encoded(reply: HttpReply) -> bool:
+    """Whether the body is in an encoding that the HTTP client does not decode."""
+    return reply.headers.get("content-encoding", "").strip().lower() not in DECODED
 
 
 def _require_unique(headers: Iterable[str]) -> None:

@@ -6,9 +6,10 @@ import codecs
 import json
 import re
 from collections.abc import Callable, Iterator
+from contextlib import suppress
 from functools import lru_cache
 from html.entities import codepoint2name
-from itertools import chain
+from itertools import chain, islice
 
 _DECLARATION = re.compile(rb"""(?:charset|encoding)[\s=]*["']?\s*([\w.:-]+)""", re.IGNORECASE)
 """Matches a charset in the header Content-Type, in `<meta charset=…>` or `<meta http-equiv=…>`, in an XML declaration,
@@ -16,6 +17,9 @@ and in CSS."""
 
 DECLARATION_BYTES = 8192
 """Bytes at the beginning of a page that are searched for declarations. Browsers search 1,024, or the whole head."""
+
+MAX_DECLARATIONS = 4
+"""Declared charsets in which `in_utf8` tries to read a page."""
 
 _MARKS = {b"\xff\xfe": "utf-16-le", b"\xfe\xff": "utf-16-be", b"<\0": "utf-16-le", b"\0<": "utf-16-be"}
 """The charsets of pages that begin with a byte order mark, or with a tag in UTF-16."""
@@ -57,6 +61,21 @@ def contains(body: bytes, content_type: str, text: str) -> bool:
         if encoded and encoded in body:
             return True
     return any(escaped in body for escaped in _escaped(text))
+
+
+def in_utf8(body: bytes, content_type: str) -> bytes:
+    """The page in UTF-8. It is read in the first charset that fits: UTF-8, a declared one, or a usual one.
+
+    `content_type` is the value of that header. The body may end within a character.
+    """
+    declared = islice(_declared(body, content_type), MAX_DECLARATIONS)
+    first_choice = _MARKS.get(body[:2], "utf-8")
+    for charset in chain([first_choice], declared, _USUAL_CHARSETS):
+        if _encode("a", charset):  # it is a known charset for text
+            name = codecs.lookup(charset).name
+            with suppress(UnicodeError):
+                return codecs.getincrementaldecoder(_AS_BROWSERS.get(name, name))().decode(body).encode()
+    return body.decode("latin-1").encode()
 
 
 def _declared(body: bytes, content_type: str) -> Iterator[str]:

@@ -50,15 +50,54 @@ class PingRequest(Request[PingReply]):
 
 
 @dataclass(frozen=True, slots=True)
+class TlsOptions:
+    """The settings of a TLS connection. Certificates and the key are in PEM.
+
+    sni             sends the server name
+    verify          refuses a certificate that is not trusted or is for another name
+    read_expiry     reads when the server's certificate expires
+    name            the server name; None: the host of the request
+    ca_certificate  the trusted authorities; None: those of the system
+    """
+
+    sni: bool = True
+    verify: bool = False
+    read_expiry: bool = False
+    name: str | None = None
+    ca_certificate: str | None = None
+    client_certificate: str | None = None
+    client_key: str | None = field(default=None, repr=False)
+
+
+@dataclass(frozen=True, slots=True)
 class TcpReply:
-    """An accepted TCP connection."""
+    """An accepted TCP connection, and the `data` that came over it. `is_late`: the timeout ended the reading.
+
+    The latency is the time until the first data, or without any, until the connection was open.
+    """
 
     latency: float
+    data: bytes = b""
+    is_late: bool = False
 
 
 @dataclass(frozen=True, slots=True)
 class TcpRequest(Request[TcpReply]):
-    """A TCP connection without data."""
+    """A TCP connection.
+
+    send          is sent as soon as the connection is open
+    read          the maximum number of bytes to read
+    enough        whether the data so far are enough, so that the rest need not be waited for
+    quit          is sent after the reading, unless the timeout has come
+    pattern_size  the size of the patterns that `enough` and `judge` search for
+    """
+
+    send: bytes = b""
+    read: int = 0
+    enough: Callable[[bytes], bool] = lambda data: False
+    quit: bytes = b""
+    tls: TlsOptions | None = None
+    pattern_size: int = 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,16 +116,6 @@ class UdpRequest(Request[UdpReply]):
 
 
 @dataclass(frozen=True, slots=True)
-class TlsOptions:
-    """`sni` sends the server name, `verify` refuses a certificate that is not trusted or is for another name,
-    `read_expiry` reads when the certificate expires."""
-
-    sni: bool = True
-    verify: bool = False
-    read_expiry: bool = False
-
-
-@dataclass(frozen=True, slots=True)
 class HttpReply:
     """The response to an HTTP request.
 
@@ -94,6 +123,7 @@ class HttpReply:
     body               as many bytes as were requested
     certificate_left   the seconds until the server's certificate expires
     is_late            the timeout came before the end of the body
+    head               the status line and the headers as they arrived, with the empty line; not with HTTP/2
     """
 
     status: int
@@ -103,17 +133,19 @@ class HttpReply:
     trailers: Mapping[str, str] = field(default_factory=dict)
     certificate_left: float | None = None
     is_late: bool = False
+    head: bytes = b""
 
 
 @dataclass(frozen=True, slots=True)
 class HttpRequest(Request[HttpReply]):
     """One HTTP request that follows up to `redirects` redirects.
 
-    header_env  further headers, each with the name of the environment variable that has its value
-    host        the Host header and the name in the TLS handshake; None: the endpoint
-    read        the number of body bytes to read
-    enough      whether the reply so far is enough, so that the rest need not be waited for
-    http2       uses HTTP/2 without an upgrade from HTTP/1.1 (RFC 9113 section 3.3)
+    header_env    further headers, each with the name of the environment variable that has its value
+    host          the Host header, and by default the name in the TLS handshake; None: the endpoint
+    read          the number of body bytes to read
+    enough        whether the reply so far is enough, so that the rest need not be waited for
+    http2         uses HTTP/2 without an upgrade from HTTP/1.1 (RFC 9113 section 3.3)
+    pattern_size  the size of the patterns that `judge` searches for
     """
 
     target: str
@@ -127,6 +159,7 @@ class HttpRequest(Request[HttpReply]):
     redirects: int = 0
     tls: TlsOptions | None = None
     http2: bool = False
+    pattern_size: int = 0
 
 
 def round_milliseconds(seconds: float) -> float:

@@ -1,31 +1,94 @@
-"""The tcp monitor: opens a connection.
+"""The tcp monitor: opens a connection, and can send a request and check the reply.
 
-It does not notice a process that hangs: the kernel accepts connections for that process until the backlog is full. Only
-a monitor that sends a request notices this.
+A connection alone does not show that a process works: the kernel accepts connections for a process that hangs, until
+the backlog is full.
 """
 
 from __future__ import annotations
 
-from typing import ClassVar, Literal
+from typing import ClassVar, Literal, Self
 
-from pydantic import Field
+from pydantic import Field, model_validator
 
-from trunkline.documents.monitors.monitor import PortMonitor
+from trunkline.documents.monitors.patterns import SEARCHED_BYTES, PatternMonitor
+from trunkline.documents.monitors.payload import Payload, payload_bytes, quoted, quoted_reply
 from trunkline.documents.monitors.requests import CheckResult, TcpReply, TcpRequest, round_milliseconds
+from trunkline.documents.monitors.tls import TlsMonitor
 from trunkline.reasons.reason import Reason
 
 
-class TcpMonitor(PortMonitor):
-    """Opens a TCP connection and closes it."""
+class TcpMonitor(TlsMonitor, PatternMonitor):
+    """Opens a TCP connection, with or without TLS. It can send a request, check the reply, and say goodbye."""
 
     default_port: ClassVar[int | None] = 80
+    is_binary: ClassVar[bool] = True
 
     protocol: Literal["tcp"] = Field(description="how to check")
+    tls: bool = Field(False, description="use TLS from the start of the connection")
+    send: Payload = Field(
+        "",
+        max_length=2048,
+        description="sent as soon as the connection is open: text, or `hex: 00 ff`; viewers do not see a text that "
+        "contains credentials",
+    )
+    expect: Payload = Field("", max_length=2048, description="how the reply or greeting must begin: text, or `hex:`")
+    quit: Payload = Field(
+        "", max_length=2048, description="sent after a good or bad reply, to end the conversation: text, or `hex:`"
+    )
 
     def request(self, token: int) -> TcpRequest:
-        """A connection without data."""
-        return TcpRequest(self.judge)
+        """The connection, and what is said over it."""
+        return TcpRequest(
+            self.judge,
+            send=payload_bytes(self.send),
+            read=SEARCHED_BYTES if self._needs_reply else 0,
+            enough=self._is_decided,
+            quit=payload_bytes(self.quit),
+            tls=self.tls_options() if self.tls else None,
+            pattern_size=self.pattern_size,
+        )
 
     def judge(self, reply: TcpReply) -> CheckResult:
-        """Every accepted connection counts as up."""
-        return CheckResult(True, Reason("connected", milliseconds=round_milliseconds(reply.latency)))
+        """Without an expected reply, every accepted connection counts as up."""
+        milliseconds = round_milliseconds(reply.latency)
+        if not self._needs_reply:
+            return CheckResult(True, Reason("connected", milliseconds=milliseconds))
+        expected = self._unmet_expectation(reply.data)
+        if expected is None:
+            return CheckResult(True, Reason("answered", milliseconds=milliseconds))
+        seconds = self.timeout if reply.is_late else None
+        if reply.data:
+            received = quoted_reply(reply.data, self.send)
+            return CheckResult(False, Reason("tcp_other_reply", received=received, seconds=seconds, expected=expected))
+        if reply.is_late:
+            return CheckResult(False, Reason("tcp_no_reply", seconds=seconds, expected=expected))
+        return CheckResult(False, Reason("tcp_closed", expected=expected))
+
+    @property
+    def _needs_reply(self) -> bool:
+        return bool(self.expect or self.pattern or self.absent_pattern)
+
+    def _unmet_expectation(self, data: bytes) -> Reason | None:
+        """What the reply should be like; None if it is good."""
+        if not data.startswith(payload_bytes(self.expect)):
+            return Reason("expected_beginning", wanted=quoted(self.expect))
+        if self.absent_pattern and self.has_absent_pattern(data):
+            return Reason("expected_no_match", pattern=quoted(self.absent_pattern))
+        if self.pattern and self.lacks_pattern(data):
+            return Reason("expected_match", pattern=quoted(self.pattern))
+        return None if data else Reason("expected_reply")
+
+    def _is_decided(self, data: bytes) -> bool:
+        """Whether the check can end with this part of the reply."""
+        beginning = payload_bytes(self.expect)
+        if not data.startswith(beginning):
+            return not beginning.startswith(data)
+        if self.absent_pattern:
+            return self.has_absent_pattern(data)
+        return not self.lacks_pattern(data)
+
+    @model_validator(mode="after")
+    def _tls_settings_need_tls(self) -> Self:
+        if not self.tls:
+            self.refuse_tls_settings()
+        return self

@@ -15,6 +15,7 @@ HIDDEN = "(hidden)"
 
 _SECRET_FIELDS = frozenset(
     {"url", "url_env", "secret", "headers", "header_env", "request_body", "tsig", "key", "token", "password"}
+    | {"client_key"}
 )
 """Fields whose values are never shown. This includes everything that is nested in them."""
 
@@ -42,6 +43,14 @@ _LINES_BEFORE = 20
 
 _QUOTING_PARAMETERS = ("word", "found", "given", "tag", "name")
 """The parameters of syntax errors that quote the text."""
+
+CREDENTIAL_WORDS = re.compile("auth|cookie|token|secret|pass|key|session|credential|signature", re.IGNORECASE)
+"""Matches the names of headers, and the requests, that seem to contain credentials."""
+
+
+def is_secret_payload(payload: str) -> bool:
+    """Whether the text that a monitor sends seems to contain credentials, as after AUTH, PASS or LOGIN."""
+    return CREDENTIAL_WORDS.search(payload) is not None or "login" in payload.lower()
 
 
 def is_secret(path: Sequence[str | int]) -> bool:

@@ -1,0 +1,123 @@
+"""The settings that all monitors with TLS share: the server's name, its authority, and a client certificate."""
+
+from __future__ import annotations
+
+from typing import Annotated, Self
+
+from pydantic import AfterValidator, Field, model_validator
+
+from trunkline.documents.field_problem import FieldProblem, FieldProblems
+from trunkline.documents.monitors.host import server_name
+from trunkline.documents.monitors.monitor import PortMonitor
+from trunkline.documents.monitors.requests import TlsOptions
+from trunkline.documents.reading.secret_values import HIDDEN
+from trunkline.reasons.reason import Reason
+
+TLS_FIELDS = ("tls_name", "ca_certificate", "client_certificate", "client_key")
+
+MAX_PEM_LENGTH = 65_536
+
+
+def _without_private_key(text: str) -> str:
+    """Refuses a key among certificates, because viewers can read those."""
+    if "PRIVATE KEY-----" in text:
+        raise ValueError(Reason("key_among_certificates"))
+    return text
+
+
+Certificates = Annotated[str, Field(min_length=1, max_length=MAX_PEM_LENGTH), AfterValidator(_without_private_key)]
+ServerName = Annotated[str, Field(max_length=500), AfterValidator(server_name)]
+
+
+class TlsMonitor(PortMonitor):
+    """A monitor that can use TLS."""
+
+    verify: bool = Field(False, description="fail if the TLS certificate is not trusted or is for another name")
+    tls_name: ServerName | None = Field(
+        None,
+        description="the name that is sent in the TLS handshake (SNI) and verified; default: the host, or else the "
+        "endpoint",
+    )
+    ca_certificate: Certificates | None = Field(
+        None, description="with verify: the certificates of the only trusted authorities, in PEM; default: the system's"
+    )
+    client_certificate: Certificates | None = Field(
+        None, description="the certificate that the check presents, followed by intermediate ones, in PEM"
+    )
+    client_key: str | None = Field(
+        None,
+        min_length=1,
+        max_length=MAX_PEM_LENGTH,
+        repr=False,
+        description="the private key of client_certificate, in PEM and without a password; always shown as (hidden)",
+    )
+
+    def tls_options(self, *, sni: bool = True, read_expiry: bool = False) -> TlsOptions:
+        """The options for a connection with these settings."""
+        return TlsOptions(
+            sni=sni,
+            verify=self.verify,
+            read_expiry=read_expiry,
+            name=self.tls_name,
+            ca_certificate=self.ca_certificate,
+            client_certificate=self.client_certificate,
+            client_key=self.client_key,
+        )
+
+    def refuse_tls_settings(self) -> None:
+        """Raises ValueError if a setting for TLS is used. For monitors in which TLS is switched off."""
+        if self.verify:
+            raise ValueError(Reason("verify_needs_tls"))
+        for field in TLS_FIELDS:
+            if getattr(self, field):
+                raise ValueError(Reason("setting_needs", field=field, other="tls: true"))
+
+    def problems(self) -> FieldProblems:
+        """See Monitor.problems."""
+        yield from super().problems()
+        if self.ca_certificate and not _first_public_key(self.ca_certificate):
+            yield FieldProblem("ca_certificate", Reason("not_pem_certificate"))
+        if self.client_certificate and self.client_key:
+            yield from _client_problems(self.client_certificate, self.client_key)
+
+    @model_validator(mode="after")
+    def _settings_are_complete(self) -> Self:
+        if self.ca_certificate and not self.verify:
+            raise ValueError(Reason("setting_needs", field="ca_certificate", other="verify: true"))
+        if self.client_certificate and not self.client_key:
+            raise ValueError(Reason("setting_needs", field="client_certificate", other="client_key"))
+        if self.client_key and not self.client_certificate:
+            raise ValueError(Reason("setting_needs", field="client_key", other="client_certificate"))
+        return self
+
+
+def _client_problems(certificates: str, key: str) -> FieldProblems:
+    """Whether both can be read and belong together. A placeholder is checked later, with the stored key."""
+    from cryptography.exceptions import UnsupportedAlgorithm  # a large package that few monitors need
+    from cryptography.hazmat.primitives.serialization import load_pem_private_key
+
+    certified_key = _first_public_key(certificates)
+    if not certified_key:
+        yield FieldProblem("client_certificate", Reason("not_pem_certificate"))
+    if key == HIDDEN:
+        return
+    try:  # testing the primes of an RSA key can take seconds
+        private_key = load_pem_private_key(key.encode(), None, unsafe_skip_rsa_key_validation=True)
+    except TypeError:
+        yield FieldProblem("client_key", Reason("key_has_password"))
+    except (ValueError, UnsupportedAlgorithm):
+        yield FieldProblem("client_key", Reason("not_pem_key"))
+    else:
+        if certified_key and private_key.public_key() != certified_key:
+            yield FieldProblem("client_key", Reason("key_of_other_certificate"))
+
+
+def _first_public_key(certificates: str) -> object | None:
+    """The public key of the first certificate; None unless all certificates can be read."""
+    from cryptography import x509  # a large package that few monitors need
+    from cryptography.exceptions import UnsupportedAlgorithm
+
+    try:
+        return x509.load_pem_x509_certificates(certificates.encode())[0].public_key()
+    except (ValueError, UnsupportedAlgorithm, x509.InvalidVersion):
+        return None
