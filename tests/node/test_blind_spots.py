@@ -120,6 +120,21 @@ async def test_an_agent_that_stops_is_a_problem_soon_after_its_reports_expire(se
     }
 
 
+@pytest.mark.parametrize(("is_running", "codes"), [(True, ["monitors_skipped"]), (False, [])])
+async def test_a_running_agent_that_leaves_out_a_monitor_is_a_problem_although_others_check(is_running, codes):
+    watched = Watched()
+    for second in range(61):
+        assert watched.changes == []
+        if is_running or second < 25:
+            watched.health.last_contact["m"] = watched.now
+        problems = await watched.run(1, t="++")
+    assert [*problems] == codes
+    assert all(
+        "the agent at m is running, but sends no results for the monitor web" in text for text in problems.values()
+    )
+    assert await watched.run(1, m="++", t="++") == {}
+
+
 @pytest.mark.parametrize("has_local_fault", [False, True])
 async def test_a_fault_that_is_reported_already_is_not_reported_twice(has_local_fault):
     watched = Watched(given.monitor(port=80), has_local_fault=has_local_fault)

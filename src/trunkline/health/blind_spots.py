@@ -39,11 +39,13 @@ class BlindSpots:
 
     unchecked  the tasks of addresses in use that no location runs, for all clients or for a line
     silent     the locations whose reports have all expired
+    skipped    each location with a monitor for which it has no current report at all, although it should run it
     cut_off    the locations that reach no address, each with its failing tasks that succeed at other locations
     """
 
     unchecked: list[Unchecked] = field(default_factory=list)
     silent: set[str] = field(default_factory=set)
+    skipped: set[tuple[str, str]] = field(default_factory=set)
     cut_off: dict[str, set[Task]] = field(default_factory=dict)
 
 
@@ -52,24 +54,26 @@ def find_blind_spots(
 ) -> BlindSpots:
     """Looks at every task once. `now` is in seconds since the epoch."""
     spots = BlindSpots()
-    reporting: set[str] = set()
+    reported_monitors: set[tuple[str, str]] = set()
     reaching: set[str] = set()
     unreached: dict[str, set[Task]] = {}
     for task, rules in expected.items():
         by_location = reports.get(task, {})
         last_reports = [report for report in tuple(by_location.values()) if report.place in rules.places]
         spots.silent.update(report.place for report in last_reports)
-        reporting.update(report.place for report in last_reports if report.expires > now)
+        reported_monitors.update((report.place, task.monitor) for report in last_reports if report.expires > now)
         checking = {report.place: report.state for report in last_reports if report.expires > now and not report.unable}
         if TaskState.OK in checking.values():
             _note_results(task, checking, reaching, unreached)
         if len(checking) < len(rules.places):
+            spots.skipped.update((location, task.monitor) for location in rules.places)
             for line, locations in _lines_without_checks(rules, checking):
                 spots.unchecked += (
                     Unchecked(task, line, location, by_location.get(location)) for location in sorted(locations)
                 )
     spots.unchecked = [spot for spot in spots.unchecked if _depends_on_checks(spot.task.address, config)]
-    spots.silent -= reporting
+    spots.silent -= {location for location, _ in reported_monitors}
+    spots.skipped -= reported_monitors
     for location, tasks in unreached.items():
         if location not in reaching and len({task.address for task in tasks}) >= MIN_UNREACHED:
             spots.cut_off[location] = tasks

@@ -33,6 +33,9 @@ LOCATIONS_SILENT = "locations_silent"
 LOCATIONS_CUT_OFF = "locations_cut_off"
 """The code for locations that reach no server."""
 
+MONITORS_SKIPPED = "monitors_skipped"
+"""The code for agents that are running but send no results for some monitors."""
+
 OVERLOAD = "overload"
 """The code for addresses that get more queries than their capacity."""
 
@@ -48,7 +51,18 @@ HOSTS_UNRESOLVED = "hosts_unresolved"
 MOVE_OVERDUE = "move_overdue"
 """The code for signed zones whose move from or to another provider was never finished."""
 
-SHARED = frozenset({ROLLOUT, CLOCKS, CANNOT_CHECK, LOCATIONS_SILENT, LOCATIONS_CUT_OFF, HOSTS_UNRESOLVED, MOVE_OVERDUE})
+SHARED = frozenset(
+    {
+        ROLLOUT,
+        CLOCKS,
+        CANNOT_CHECK,
+        LOCATIONS_SILENT,
+        LOCATIONS_CUT_OFF,
+        MONITORS_SKIPPED,
+        HOSTS_UNRESOLVED,
+        MOVE_OVERDUE,
+    }
+)
 """Problems that several nodes have at the same time. Only one node sends the alert."""
 
 ALERT_DELAYS = {LOCATIONS_SILENT: 55.0}

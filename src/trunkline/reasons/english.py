@@ -298,6 +298,8 @@ TEMPLATES: Mapping[str, str] = {
     "{count}; they are checked at their last known IP addresses, and answers continue",
     "locations_silent": "no reports from the location {places:, }[, so {effect}]: start its agent or node, or "
     "delete the location",
+    "monitors_skipped": "the agent at {places:, } is running, but sends no results for the monitor {monitors:, }"
+    "[ and {more} more]: it may be too old for the monitor's settings. Read its log, and upgrade it",
     "locations_cut_off": "the location {places:, } reaches no server, although others do: it may be cut off itself. "
     "With by_line, its line gets the servers that other locations reach",
     "checks_impossible": "{effect}; at the location {location}: {cause}",

@@ -313,6 +313,7 @@ REASONS = {
     "network_down": "本机网络中断：请检查网络接口和网关",
     "resolver_down": "本机的 DNS 解析器没有响应：请检查 /etc/resolv.conf；受影响的地址：{count} 个；按最近已知的 IP 地址检查，应答照常",
     "locations_silent": "探测点 {places:、} 没有上报[，因此{effect}]：请启动其探测程序或节点，或删除该探测点",
+    "monitors_skipped": "探测点 {places:、} 的探测程序正在运行，但没有上报监控 {monitors:、}[ 及另外 {more} 个监控] 的结果：可能是版本过旧，不支持监控的设置。请查看其日志并升级",
     "locations_cut_off": "探测点 {places:、} 无法访问任何服务器，而其他探测点可以：可能是该探测点自身断网。开启 by_line 时，其线路会解析到其他探测点能访问的服务器",
     "checks_impossible": "{effect}；探测点 {location}：{cause}",
     "failures_unnoticed": "无法[在{lines:、}线路上]发现 {addresses:、} [及另外 {more} 个地址]的故障",

@@ -13,7 +13,7 @@ from trunkline.health.observation import Task
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.node.loops.check_problems import CLEAR_DELAY
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
-from trunkline.node.problems import CANNOT_CHECK, LOCATIONS_CUT_OFF, LOCATIONS_SILENT, Finding
+from trunkline.node.problems import CANNOT_CHECK, LOCATIONS_CUT_OFF, LOCATIONS_SILENT, MONITORS_SKIPPED, Finding
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.threads import off_loop
 
@@ -26,6 +26,12 @@ checks are not simultaneous."""
 
 FIRST_REPORT_TIMEOUT = 60.0
 """Seconds that a location has for its first report on a task. The checks of this node may also be late by this much."""
+
+CONTACT_TIMEOUT = 30.0
+"""Seconds after its last request for which an agent counts as running. It asks for its checks every 25 seconds."""
+
+MAX_NAMED_MONITORS = 5
+"""Monitors that a problem names."""
 
 MAX_NAMED_ADDRESSES = 5
 """Addresses that a problem names."""
@@ -97,6 +103,7 @@ class BlindSpotWatch(Loop):
         findings = (
             self._cannot_check(unable, now),
             self._silent(spots, without_reports, config),
+            self._skipped(spots, config, now.wall),
             self._cut_off(spots, config),
         )
         return Outcome(findings=[finding for finding in findings if finding])
@@ -134,15 +141,42 @@ class BlindSpotWatch(Loop):
 
     def _silent(self, spots: BlindSpots, without_reports: Sequence[Unchecked], config: Config) -> Finding | None:
         """The problem of locations that send no reports."""
-        agents = config.location_documents.keys() - config.nodes.keys() - {self._location}
         silent = {spot.place for spot in without_reports}
-        for agent in spots.silent & agents:
+        for agent in spots.silent & self._agents(config):
             if self._durations.has_lasted((LOCATIONS_SILENT, agent), SILENT_DELAY):
                 silent.add(agent)
         if not silent:
             return None
         effect = _no_failover(without_reports) if without_reports else None
         return Finding(LOCATIONS_SILENT, Reason(LOCATIONS_SILENT, places=tuple(sorted(silent)), effect=effect), silent)
+
+    def _skipped(self, spots: BlindSpots, config: Config, now: float) -> Finding | None:
+        """The problem of agents that leave out a monitor, as they do if it has fields of a later release."""
+        contacts = self._health.last_contact
+        running = {agent for agent in self._agents(config) if now - contacts.get(agent, -math.inf) < CONTACT_TIMEOUT}
+        locations = set()
+        names = set()
+        for location, name in spots.skipped:
+            monitor = config.monitors.get(name)
+            if monitor is None or location not in running:
+                continue
+            first_result = detection_time(monitor.interval, monitor.timeout, monitor.evaluation_count)
+            if self._durations.has_lasted((MONITORS_SKIPPED, location, name), max(FIRST_REPORT_TIMEOUT, first_result)):
+                locations.add(location)
+                names.add(name)
+        if not locations:
+            return None
+        reason = Reason(
+            "monitors_skipped",
+            places=tuple(sorted(locations)),
+            monitors=tuple(sorted(names)[:MAX_NAMED_MONITORS]),
+            more=max(0, len(names) - MAX_NAMED_MONITORS) or None,
+        )
+        return Finding(MONITORS_SKIPPED, reason, locations)
+
+    def _agents(self, config: Config) -> set[str]:
+        """The locations that are not nodes."""
+        return config.location_documents.keys() - config.nodes.keys() - {self._location}
 
     def _cut_off(self, spots: BlindSpots, config: Config) -> Finding | None:
         """The problem of locations that reach no server."""
