@@ -57,6 +57,8 @@ CASES: dict[str, tuple[Document, Document, list[str]]] = {
     "headers": (monitor(protocol="http", headers={"Authorization": "Bearer one", "X-Check": "1"}),
      monitor(protocol="http", headers={"Authorization": "Bearer two", "X-Check": "2"}),
      ["headers.Authorization changed (hidden)", "headers.X-Check 1 → 2"]),
+    "payloads": (monitor(send="AUTH one"), monitor(send="AUTH two", quit="QUIT\r\n"),
+     ["send changed (hidden)", r"quit none → QUIT\r\n"]),
 }  # fmt: skip
 
 

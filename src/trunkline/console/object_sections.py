@@ -18,6 +18,7 @@ from trunkline.console.drafts.draft import USER_KINDS, Draft, members, parse_doc
 from trunkline.console.drafts.session import DraftSession, Update
 from trunkline.console.drafts.summary import past_fields
 from trunkline.console.event_markup import change_kind
+from trunkline.console.forms.escapes import with_escapes
 from trunkline.console.forms.related import RelatedDocuments, failover_time
 from trunkline.console.health import draw_checks, draw_health_history, draw_monitor_checks
 from trunkline.console.i18n import Translator
@@ -207,6 +208,10 @@ def _value_text(t: Translator, field: Field, value: Json) -> str:
         return ", ".join(f"{name}: {entry}" for name, entry in value.items())
     if isinstance(value, list):
         return ", ".join(map(str, value))
+    if field.entry == "escaped":
+        return with_escapes(value)
+    if field.entry == "lines":
+        return t("set")
     if value in field.choices:
         return t(field.choices[value])
     text = f"{value:g}" if isinstance(value, int | float) else str(value)

@@ -81,7 +81,7 @@ def change_text(field: str, before: Any, after: Any) -> str:
 
 
 def value_text(value: Any) -> str:
-    """A value as in a document, without YAML punctuation."""
+    """A value as in a document, on one line and without YAML punctuation."""
     if isinstance(value, Mapping):
         text = ", ".join(f"{name} {value_text(inner)}" for name, inner in value.items())
     elif isinstance(value, list):
@@ -91,7 +91,7 @@ def value_text(value: Any) -> str:
     elif isinstance(value, float):
         text = f"{value:g}"
     else:
-        text = "" if value is None else str(value)
+        text = "" if value is None else str(value).replace("\r", r"\r").replace("\n", r"\n")
     if len(text) > MAX_LENGTH:
         return f"{text[:MAX_LENGTH]}…"
     return text or "none"

@@ -192,6 +192,7 @@ WORDS = {
     "TLS server name": "TLS 服务器名称",
     "empty: the host name": "留空：与主机名相同",
     "Client certificate": "客户端证书",
+    "set": "已设置",
     "PEM": "PEM 格式",
     "Key of the client certificate": "客户端证书的私钥",
     "PEM, without a password; never shown again": "PEM 格式，不带密码；保存后不再显示",
