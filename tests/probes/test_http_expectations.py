@@ -7,9 +7,9 @@ from typing import Any
 
 import pytest
 
-from tests.probes.real_servers import from_the_manual
 from tests.probes.web_servers import Answer, responding, serve
 from tests.support.given import monitor
+from tests.support.real_servers import from_the_manual
 from trunkline.documents.monitors.patterns import PatternMonitor
 from trunkline.documents.monitors.requests import HttpReply
 from trunkline.health.observation import Observation

@@ -10,9 +10,9 @@ from pathlib import Path
 import pytest
 import trustme
 
-from tests.probes.real_servers import from_the_manual, program, running_server
 from tests.support.certificates import client_fields
 from tests.support.ports import free_port
+from tests.support.real_servers import from_the_manual, program, running_nginx, running_server
 from tests.support.waiting import TIMEOUT, wait_until
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.health.observation import Observation
@@ -128,39 +128,10 @@ async def test_a_mail_server_that_refuses_service_is_down(verb: str, code: int) 
     assert refused.detail.endswith("(expected a reply that begins with '220')")
 
 
-NGINX = """
-daemon off;
-master_process off;
-pid {folder}/nginx.pid;
-events {{}}
-http {{
-    access_log off;
-    client_body_temp_path {folder}; proxy_temp_path {folder}; fastcgi_temp_path {folder};
-    uwsgi_temp_path {folder}; scgi_temp_path {folder};
-    server {{ listen 127.0.0.1:{port} ssl default_server; ssl_reject_handshake on; }}
-    server {{
-        listen 127.0.0.1:{port} ssl;
-        server_name billing.internal;
-        ssl_certificate {folder}/server.pem;
-        ssl_certificate_key {folder}/server.pem;
-        ssl_client_certificate {folder}/authority.pem;
-        ssl_verify_client on;
-        ssl_verify_depth 2;
-        return 200 "$ssl_client_s_dn at $ssl_server_name";
-    }}
-}}
-"""
-
-
 @pytest.fixture(scope="module")
 def nginx(authority: trustme.CA, tmp_path_factory: pytest.TempPathFactory) -> Iterator[int]:
-    """The port of a server that has only the TLS name billing.internal, and requires a client certificate."""
-    folder = tmp_path_factory.mktemp("nginx")
-    port = free_port()
-    authority.cert_pem.write_to_path(str(folder / "authority.pem"))
-    authority.issue_cert("billing.internal").private_key_and_cert_chain_pem.write_to_path(str(folder / "server.pem"))
-    (folder / "nginx.conf").write_text(NGINX.format(folder=folder, port=port))
-    with running_server([program("nginx"), "-e", "stderr", "-c", str(folder / "nginx.conf")], port, folder / "log"):
+    """Its port. With client certificates, nginx requires the Host header to equal the TLS name."""
+    with running_nginx(authority, tmp_path_factory.mktemp("nginx")) as port:
         yield port
 
 

@@ -123,7 +123,8 @@ PROBLEMS: Mapping[str, str] = {
     "not_pem_certificate": "is not a certificate in PEM | enter the content of the file, from "
     "-----BEGIN CERTIFICATE-----, not its name",
     "not_pem_key": "is not a private key in PEM | enter the content of the file with all its line breaks, not its name",
-    "key_among_certificates": "contains a private key, which viewers could read in this field | move the key to client_key",
+    "key_among_certificates": "contains a private key, which viewers could read in this field | move the key to "
+    "client_key",
     "key_has_password": "is protected by a password | remove the password with `openssl pkey -in FILE`",
     "key_of_other_certificate": "does not belong to the first certificate in client_certificate | enter the key of "
     "that certificate, and put intermediate certificates after it",

@@ -1,4 +1,4 @@
-"""Redis, Exim and nginx as processes on loopback, and the monitors that the manual shows for them."""
+"""Real servers as processes on loopback, and the monitors that the manual shows for them."""
 
 from __future__ import annotations
 
@@ -11,7 +11,9 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
+import trustme
 
+from tests.support.ports import free_port
 from tests.support.waiting import TIMEOUT, eventually
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.reading.read import read_texts
@@ -53,3 +55,38 @@ def _is_listening(port: int) -> bool:
     """Looks at the kernel's table, because a connection would appear in the server's log."""
     local = f"{int.from_bytes(socket.inet_aton('127.0.0.1'), 'little'):08X}:{port:04X}"
     return f"{local} 00000000:0000 0A" in Path("/proc/net/tcp").read_text()
+
+
+NGINX = """
+daemon off;
+master_process off;
+pid {folder}/nginx.pid;
+events {{}}
+http {{
+    access_log off;
+    client_body_temp_path {folder}; proxy_temp_path {folder}; fastcgi_temp_path {folder};
+    uwsgi_temp_path {folder}; scgi_temp_path {folder};
+    server {{ listen 127.0.0.1:{port} ssl default_server; ssl_reject_handshake on; }}
+    server {{
+        listen 127.0.0.1:{port} ssl;
+        server_name billing.internal;
+        ssl_certificate {folder}/server.pem;
+        ssl_certificate_key {folder}/server.pem;
+        ssl_client_certificate {folder}/authority.pem;
+        ssl_verify_client on;
+        ssl_verify_depth 2;
+        return 200 "$ssl_client_s_dn at $ssl_server_name";
+    }}
+}}
+"""
+
+
+@contextmanager
+def running_nginx(authority: trustme.CA, folder: Path) -> Iterator[int]:
+    """The port of a server that has only the TLS name billing.internal, and requires a client certificate."""
+    port = free_port()
+    authority.cert_pem.write_to_path(str(folder / "authority.pem"))
+    authority.issue_cert("billing.internal").private_key_and_cert_chain_pem.write_to_path(str(folder / "server.pem"))
+    (folder / "nginx.conf").write_text(NGINX.format(folder=folder, port=port))
+    with running_server([program("nginx"), "-e", "stderr", "-c", str(folder / "nginx.conf")], port, folder / "log"):
+        yield port
