@@ -115,7 +115,8 @@ def _part_changes(prefix: str, before: Part, after: Part) -> Iterator[FieldChang
     for name in [name for name, field in fields.items() if not field.exclude]:
         old = getattr(before, name, None)
         new = getattr(after, name, None)
-        if old == new:
+        is_unused = not (old or new) and hasattr(before, name) != hasattr(after, name)  # a field of one protocol only
+        if old == new or is_unused:
             continue
         if name in RECORD_FIELDS and isinstance(before, Zone) and isinstance(after, Zone):
             yield from _record_changes(before, after, name)

@@ -37,7 +37,7 @@ class TcpMonitor(TlsMonitor, PatternMonitor):
     )
 
     def request(self, token: int) -> TcpRequest:
-        """The connection, and what is said over it."""
+        """The connection, and what is sent and read."""
         return TcpRequest(
             self.judge,
             send=payload_bytes(self.send),
