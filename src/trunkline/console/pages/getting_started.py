@@ -236,7 +236,7 @@ def _parse_input(schema: Schema, text: str) -> Json:
     """The value for the text of an input. For a list, `a, b` has two items; for a list of lists, `a, b; c` has two
     lists. An empty input of any other type gives None."""
     if schema.items is None:
-        return schema.read(text) or None
+        return schema.read(text) if text.strip() else None
     text = plain_punctuation(text)
     is_list_of_lists = schema.items.items is not None
     parts = text.split(";") if is_list_of_lists else text.replace(",", " ").replace(";", " ").split()
