@@ -145,16 +145,10 @@ class _Submission:
         prepared = await self._prepare(self._node.config)
         self._prepared = prepared
         result = await self._describe(prepared)
-        edits = await off_loop(partial(_edits, self._change, prepared), _size_of(prepared))
         if _is_large(result.documents):
-            with_warnings = asyncio.create_task(_with_warnings(result, self._node, prepared.after))
-            try:
-                revision = await self._write(edits, prepared.after)
-                result = await with_warnings
-            finally:
-                with_warnings.cancel()
-        else:
-            revision = await self._write(edits, prepared.after)
+            result = await _with_warnings(result, self._node, prepared.after)
+        edits = await off_loop(partial(_edits, self._change, prepared), _size_of(prepared))
+        revision = await self._write(edits, prepared.after)
         await self._node.wait_for_revision(revision, published=False)
         # If nothing changed, the result keeps the revision that it was compared with: others may have written since.
         return replace(result, revision=revision) if prepared.changed_keys else result
@@ -262,10 +256,11 @@ def _size_of(prepared: PreparedChange) -> int:
 
 
 def _is_large(changes: Sequence[DocumentChange]) -> bool:
-    """Whether the warnings about a change are looked for during the write, or else after it is published.
+    """Whether the warnings about a change are looked for before the write, or else after it is published.
 
-    A small change is published first, so that the search does not delay it. For a large change the search runs while
-    the store works without Python. Later, the health checks of new servers would make it several times as slow.
+    A small change is published first, so that the search does not delay it. After a large change, the health checks of
+    new servers would make the search several times as slow. During the write, its thread and the store's would take
+    turns so often that both together take longer.
     """
     return len(changes) > MAX_OBJECTS_IN_LOOP
 
