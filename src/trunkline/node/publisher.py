@@ -30,7 +30,7 @@ from trunkline.node.state_file import HealthChange
 from trunkline.reasons.reason import Reason
 from trunkline.results.answers import AnswerChange
 from trunkline.runtime.logs import log
-from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, off_loop
+from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, off_loop, wait_for_operations
 from trunkline.snapshot.changes import FirstChanges, first_answer_changes
 from trunkline.snapshot.compile import Compiled, Compiler
 from trunkline.snapshot.dead_ends import DeadEnds, find_dead_ends
@@ -44,6 +44,9 @@ MAX_CHANGES = 10_000
 
 MAX_COMPARED_AT_ONCE = 1000
 """If documents affect more access domains than this, the update is logged later, so that the writer need not wait."""
+
+MAX_WAIT_FOR_WRITER = 0.25
+"""Seconds that such an update waits until the writer has its response. It is short, because failover waits too."""
 
 NO_CHANGES = FirstChanges((), 0)
 
@@ -195,6 +198,7 @@ class Publisher:
             return
         update, before, after = self._postponed
         self._postponed = None
+        await wait_for_operations(MAX_WAIT_FOR_WRITER)
         changes, total = await _answer_changes(before, after, update.keys)
         self._log_update(replace(update, changes=changes, left_out=total - len(changes)))
 

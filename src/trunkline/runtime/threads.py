@@ -131,13 +131,18 @@ def operation() -> Iterator[None]:
             turns.idle.set()
 
 
+async def wait_for_operations(seconds: float) -> None:
+    """Returns when all operations have ended, or after that time."""
+    await is_set_within(_turns().idle, seconds)
+
+
 async def in_background(work: Callable[P, T], *args: P.args, **kwargs: P.kwargs) -> T:
     """Runs work in a thread, once all operations and other background work have ended or the wait has timed out.
 
     Use it for work that no client waits for, such as saving files.
     """
     turns = _turns()
-    await is_set_within(turns.idle, MAX_WAIT_FOR_OPERATIONS)
+    await wait_for_operations(MAX_WAIT_FOR_OPERATIONS)
     has_turn = False
     with suppress(TimeoutError):
         async with asyncio.timeout(MAX_WAIT_FOR_TURN):
