@@ -29,8 +29,9 @@ def answer_of(choice: Choice, *, names_apart: bool) -> Answer:
 def _group(pool: ChosenPool, names_apart: bool) -> Group:
     """The records of a pool, whose members all have the same type. With a single address, the draw does not matter."""
     addresses = pool.addresses
-    if any(address.records for address in addresses):
-        return _flattened_group(pool)
+    for address in addresses:
+        if address.records:
+            return _flattened_group(pool)
     first_endpoint = addresses[0].endpoint
     is_cname = names_apart and endpoint_type(first_endpoint) == "domain"
     if len(addresses) == 1:
