@@ -1,5 +1,5 @@
-//! The additional section: addresses of hosts that other records name (RFC 1034 section 4.3.2, step 6), and the
-//! targets of service records (RFC 9460 section 4.1).
+//! The additional section of a response. It has the addresses of hosts that NS, MX and SRV records point to (RFC 1034
+//! section 4.3.2, step 6), and the records of the targets of SVCB and HTTPS records (RFC 9460 section 4.1).
 
 use crate::snapshot::records::Records;
 use crate::snapshot::zone::Zone;
@@ -31,12 +31,12 @@ pub struct AdditionalSection<'w, 'r, 'm> {
     snapshot: &'w Snapshot,
     zone: &'w Zone,
     response: &'r mut Response<'m>,
-    /// A record set is included once per response, however many records name its host (RFC 2181 section 5).
+    /// The record sets so far. Each is included once, however many records point to its host (RFC 2181 section 5).
     added: Vec<&'w Records>,
 }
 
 impl<'w, 'r, 'm> AdditionalSection<'w, 'r, 'm> {
-    /// Adds records of `zone` only.
+    /// Starts the additional section of `response`. Records of other zones than `zone` are never added.
     pub fn new(snapshot: &'w Snapshot, zone: &'w Zone, response: &'r mut Response<'m>) -> Self {
         Self {
             snapshot,
@@ -46,10 +46,10 @@ impl<'w, 'r, 'm> AdditionalSection<'w, 'r, 'm> {
         }
     }
 
-    /// Adds the hosts that this record set names, if its type names any.
+    /// Adds the records of the hosts that `set` points to. Does nothing for types that have no host name, such as A.
     ///
-    /// The addresses of name servers below their own zone `cut` are required: without them the delegation cannot be
-    /// followed (RFC 9471).
+    /// For a delegation, `cut` is the name of the delegated zone. The addresses of name servers within that zone
+    /// (glue) are required, because the delegation cannot be followed without them (RFC 9471).
     pub fn add(&mut self, set: &PlacedRecords<'w, '_>, cut: Option<&[u8]>) {
         // Where the host's name begins in the record's data: after the preference of MX, and after the
         // priority, weight and port of SRV.
@@ -110,7 +110,8 @@ impl<'w, 'r, 'm> AdditionalSection<'w, 'r, 'm> {
         }
     }
 
-    /// Returns the record set and its offset, if it was added.
+    /// Adds the records of this name and type. `at` is the offset of `name` in the message. Returns the records and
+    /// their offset in the message, or `None` if nothing was added.
     fn add_set(
         &mut self,
         name: &[u8],
@@ -134,15 +135,15 @@ impl<'w, 'r, 'm> AdditionalSection<'w, 'r, 'm> {
 
     /// Whether a query for this name and type gets other data than the zone's own records.
     fn is_overridden(&self, name: &[u8], kind: u16) -> bool {
-        let closest = self.snapshot.zone_for(name, kind);
+        let answering_zone = self.snapshot.zone_for(name, kind);
         // Steered data depends on the client, so it would change the scope of this response.
         self.snapshot.is_steered(name, kind)
             || self.zone.dname_above(name).is_some()
-            || closest.is_some_and(|closest| closest.origin() != self.zone.origin())
+            || answering_zone.is_some_and(|zone| zone.origin() != self.zone.origin())
     }
 
     fn is_added(&self, records: &Records) -> bool {
-        self.added.iter().any(|known| std::ptr::eq(*known, records))
+        self.added.iter().any(|added| std::ptr::eq(*added, records))
     }
 }
 

@@ -10,7 +10,7 @@ use crate::snapshot::sticky::ClientNetwork;
 pub enum Transport {
     /// The response is limited in size.
     Udp,
-    /// Up to 65,535 bytes.
+    /// The response may have up to 65,535 bytes.
     Tcp,
 }
 
@@ -38,12 +38,13 @@ pub struct Client {
 pub struct ClientAddress {
     /// The source address of the query.
     pub sender: Ip,
-    /// The first address of the client subnet; none if the query has no subnet or an empty one.
+    /// The first address of the client subnet; `None` if the query has no subnet, or one with prefix length 0.
     pub subnet: Option<Ip>,
 }
 
 impl ClientAddress {
-    /// The network that selects a sticky answer. Unlike a line, it follows from a private client subnet too.
+    /// The network that selects a sticky answer. A private client subnet is used here, although it is ignored when
+    /// the client's line is selected.
     pub fn network(self) -> ClientNetwork {
         ClientNetwork::of(self.subnet.unwrap_or(self.sender))
     }

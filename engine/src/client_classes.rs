@@ -3,10 +3,12 @@
 use crate::error::Unreadable;
 use crate::range_index::Address;
 
-/// Ranges that cover all addresses: each ends where the next one starts.
+/// Address ranges without gaps, each with a client class. A range ends where the next one starts.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Ranges<A> {
+    /// The first address of each range, in ascending order.
     pub(crate) starts: Box<[A]>,
+    /// The client class of each range.
     pub(crate) values: Box<[u16]>,
 }
 
@@ -25,6 +27,7 @@ impl<A: Address> Ranges<A> {
         Ok(Self { starts, values })
     }
 
+    /// A single range with all addresses.
     fn everywhere(value: u16) -> Self {
         Self {
             starts: Box::new([A::ZERO]),
@@ -38,9 +41,9 @@ impl<A: Address> Ranges<A> {
 pub struct ClientClasses {
     /// The number of classes.
     pub classes: u32,
-    /// IPv4.
+    /// The classes of IPv4 addresses.
     pub v4: Ranges<u32>,
-    /// IPv6.
+    /// The classes of IPv6 addresses.
     pub v6: Ranges<u128>,
     /// The class of private addresses that match no line but `default`. Client subnets in it are ignored.
     pub private: Option<u16>,

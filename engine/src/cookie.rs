@@ -25,10 +25,10 @@ const MAX_CLOCK_SKEW: i32 = 300;
 /// The age in seconds above which a valid cookie is replaced.
 const RENEWAL_AGE: i32 = 1800;
 
-/// Whether the cookie in a query is valid.
+/// The result of checking the cookie in a query.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Validity {
-    /// The client sent no server part: it has none yet.
+    /// The client sent only its own part, because it has not received a server part yet.
     New,
     /// The server part is invalid or expired, or was made for another address.
     Invalid,
@@ -46,10 +46,10 @@ pub struct Cookie {
 }
 
 impl Cookie {
-    /// Checks the data of a cookie option from `address` at `now` (seconds since 1970). The first secret is the
-    /// current one, the others are previous ones.
+    /// Checks the data of a cookie option that `address` sent at `now` (seconds since 1970). `secrets` has the
+    /// current secret first, followed by previous secrets that are still accepted.
     ///
-    /// Returns nothing if there is no secret, and `Malformed` if the length is invalid.
+    /// Returns `None` if there is no secret, and `Malformed` if the length is invalid.
     pub fn check(
         secrets: &[Secret],
         option: &[u8],
@@ -59,11 +59,12 @@ impl Cookie {
         if option.len() != CLIENT_PART_LENGTH && !LENGTHS_WITH_SERVER_PART.contains(&option.len()) {
             return Err(Malformed);
         }
-        let (Some(client), Some(current)) = (option.first_chunk::<CLIENT_PART_LENGTH>(), secrets.first())
+        let (Some(client_part), Some(current_secret)) =
+            (option.first_chunk::<CLIENT_PART_LENGTH>(), secrets.first())
         else {
             return Ok(None);
         };
-        let new_cookie = || make(current, *client, address, now);
+        let new_cookie = || make(current_secret, *client_part, address, now);
         let (validity, reply) = match <&[u8; COOKIE_LENGTH]>::try_from(option) {
             Err(_) if option.len() == CLIENT_PART_LENGTH => (Validity::New, new_cookie()),
             Err(_) => (Validity::Invalid, new_cookie()),
@@ -86,9 +87,14 @@ impl Cookie {
     }
 }
 
-fn make(secret: &Secret, client: [u8; CLIENT_PART_LENGTH], address: IpAddr, now: u32) -> [u8; COOKIE_LENGTH] {
+fn make(
+    secret: &Secret,
+    client_part: [u8; CLIENT_PART_LENGTH],
+    address: IpAddr,
+    now: u32,
+) -> [u8; COOKIE_LENGTH] {
     let mut cookie = [0; COOKIE_LENGTH];
-    cookie[..CLIENT_PART_LENGTH].copy_from_slice(&client);
+    cookie[..CLIENT_PART_LENGTH].copy_from_slice(&client_part);
     cookie[CLIENT_PART_LENGTH] = VERSION;
     cookie[TIME_AT..HASH_AT].copy_from_slice(&now.to_be_bytes());
     let hash = hash(secret, &cookie, address);
@@ -96,7 +102,8 @@ fn make(secret: &Secret, client: [u8; CLIENT_PART_LENGTH], address: IpAddr, now:
     cookie
 }
 
-/// The reserved bytes may have any value: they are included in the hash as received.
+/// Whether the hash in the cookie matches this secret and address. The cookie's reserved bytes may have any value,
+/// and are hashed as they were received.
 fn was_made_with(secret: &Secret, cookie: &[u8; COOKIE_LENGTH], address: IpAddr) -> bool {
     cookie[CLIENT_PART_LENGTH] == VERSION && cookie[HASH_AT..] == hash(secret, cookie, address)
 }

@@ -7,12 +7,12 @@ use crate::client::Transport;
 use crate::name_counters::{CounterRange, NameCounters};
 use crate::outcome::Outcome;
 
-/// The number of response codes that are counted separately. Higher codes are counted as the last one.
+/// The number of response codes that are counted separately. Higher codes share the last counter.
 pub const CODE_COUNT: usize = 24;
 /// The number of transports: UDP and TCP.
 pub const TRANSPORT_COUNT: usize = 2;
 
-/// Where more queries arrive than a thread can answer.
+/// The place where queries arrive faster than a thread can answer them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Overload {
     /// At a UDP socket.
@@ -21,7 +21,8 @@ pub enum Overload {
     XdpQueue,
 }
 
-/// The counters of one thread. Only that thread writes them; they share no cache line with others.
+/// The counters of one thread; `Totals` says what each field counts. Only that thread writes them, and the alignment
+/// keeps them out of the cache lines of other threads.
 #[derive(Debug, Default)]
 #[repr(align(128))]
 pub struct Counts {
@@ -45,7 +46,7 @@ pub struct Counts {
 }
 
 impl Counts {
-    /// Counts a message and its outcome. A message without an outcome was not answered.
+    /// Counts a message by its outcome. `None` means that the message was not answered.
     pub fn count(&self, transport: Transport, outcome: Option<Outcome>) {
         let transport = transport as usize;
         let Some(outcome) = outcome else {
@@ -191,13 +192,13 @@ impl Counters {
         totals
     }
 
-    /// The sum for each counter in the range.
+    /// The value of each counter in the range, summed over all threads.
     pub fn read_range(&self, range: CounterRange) -> Vec<u64> {
         let reader = self.reader();
         range.indexes().map(|index| reader.at(index)).collect()
     }
 
-    /// A reader for many counters, which needs no lock.
+    /// A reader for many counters of steered names. Only creating it takes the lock.
     pub fn reader(&self) -> CounterReader {
         CounterReader(self.threads().clone())
     }
@@ -220,7 +221,7 @@ impl Counters {
 pub struct CounterReader(Vec<Arc<Counts>>);
 
 impl CounterReader {
-    /// The sum of one counter.
+    /// The value of the counter with this index, summed over all threads.
     pub fn at(&self, index: u32) -> u64 {
         self.0.iter().map(|counts| counts.by_name.read(index)).sum()
     }

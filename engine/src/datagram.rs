@@ -1,4 +1,4 @@
-//! A UDP message in a buffer where the query can be turned into its response.
+//! A buffer for one UDP message, in which a query can be turned into its response.
 
 /// The size of the buffer in bytes. A longer query is cut off, and therefore malformed.
 pub const MAX_QUERY_LENGTH: usize = 2048;
@@ -73,7 +73,7 @@ impl Datagram {
         self.buffer.get(..self.length()).unwrap_or(&self.buffer)
     }
 
-    /// The response; empty if there is none.
+    /// The response; empty while the buffer still contains the query.
     #[inline(always)]
     pub fn response(&self) -> &[u8] {
         match self.kind {

@@ -2,11 +2,11 @@
 
 use std::fmt;
 
-/// A message that violates the format. The hot path needs no details.
+/// A DNS message or name that violates the wire format. The error has no details, because answering needs none.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Malformed;
 
-/// Data that is not a valid snapshot or change of this version, with the reason.
+/// A snapshot or a change that is invalid, or has another format version. The string says what is wrong.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Unreadable(pub String);
 

@@ -16,16 +16,29 @@ const PRIVATE: u32 = 0xFFFF_0000;
 /// ranges, which alternate between the two answers of each name. Only 255.255.0.0/16 is private: client
 /// subnets in it are ignored.
 ///
-/// `www` and the wildcard have addresses. `names` answers address queries with a CNAME to one of two names, in
-/// rotation. `to` is a steered CNAME to `www`. The second answer of `fails`, and of the CNAME `shut`, is SERVFAIL.
-/// `sticky` has addresses that are drawn by client network.
+/// | name | answer |
+/// |---|---|
+/// | `www`, `*` | addresses |
+/// | `names` | to address queries: a CNAME that alternates between `mail` and `www` |
+/// | `to` | a steered CNAME to `www` |
+/// | `fails` | addresses, or SERVFAIL as the second answer |
+/// | `shut` | a steered CNAME to `www`, or SERVFAIL as the second answer |
+/// | `sticky` | addresses that are drawn by client network |
 pub fn example(ranges: u32) -> Result<Arc<Published>, Unreadable> {
     let mut steps = client_classes(ranges);
     steps.extend(zone());
     steps.extend(plan());
     let [www, mail] = [b"\x03www".as_slice(), b"\x04mail"].map(|label| [label, ORIGIN].concat());
-    let addresses =
-        [1, 2].map(|last| pool(false, &[[192, 0, last, 0], [192, 0, last, 1], [192, 0, last, 2]]));
+    let addresses = [1, 2].map(|third_octet| {
+        pool(
+            false,
+            &[
+                [192, 0, third_octet, 0],
+                [192, 0, third_octet, 1],
+                [192, 0, third_octet, 2],
+            ],
+        )
+    });
     let names = pool(true, &[&mail, &www]);
     let alias = pool(false, &[&www]);
     // Type 1 is A, and type 5 is CNAME.
@@ -62,6 +75,7 @@ fn client_classes(ranges: u32) -> Vec<u8> {
     step.extend(classes.flat_map(u16::to_le_bytes));
     // The only IPv6 range starts at `::` and has class 0.
     step.extend([0; 16 + 2]);
+    // The step "private" with class 2.
     step.extend([10, 2, 0]);
     step
 }
@@ -80,6 +94,7 @@ fn zone() -> Vec<u8> {
         (b"sub", 2, &alias),
         (b"mail", 1, b"abcd"),
     ] {
+        // The name, the number of its record sets, and of the only set: type, TTL, number of records, and data.
         step.extend(name(label));
         step.extend(1u16.to_le_bytes());
         step.extend(kind.to_le_bytes());
@@ -120,6 +135,8 @@ fn pool(cname: bool, rdatas: &[impl AsRef<[u8]>]) -> Vec<u8> {
 
 /// An answer with one pool of three addresses with the weight 1, which are drawn by client network.
 fn sticky_pool() -> Vec<u8> {
+    // A list with one group, then the start of that group: 0 for plain records, 4 for the sticky draw, and 3 members.
+    // The weights, keys and addresses of the members follow.
     let mut answer = vec![0, 1, 0, 0, 4, 3, 0];
     answer.extend([1u32; 3].into_iter().flat_map(u32::to_le_bytes));
     answer.extend((1..=3).flat_map(|member| (mix(member) | 1).to_le_bytes()));
@@ -133,11 +150,11 @@ fn rdata_of(rdata: &[u8]) -> Vec<u8> {
 
 /// The name with this label below the origin, preceded by its length. An empty label gives the origin itself.
 fn name(label: &[u8]) -> Vec<u8> {
-    let first = [&[label.len() as u8], label].concat();
-    let whole = if label.is_empty() {
+    let wire_label = [&[label.len() as u8], label].concat();
+    let wire_name = if label.is_empty() {
         ORIGIN.to_vec()
     } else {
-        [first.as_slice(), ORIGIN].concat()
+        [wire_label.as_slice(), ORIGIN].concat()
     };
-    [&[whole.len() as u8], whole.as_slice()].concat()
+    [&[wire_name.len() as u8], wire_name.as_slice()].concat()
 }

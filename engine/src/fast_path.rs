@@ -34,19 +34,19 @@ const NAME_WINDOW_LENGTH: usize = 256;
 const TYPE_AND_CLASS_LENGTH: usize = 4;
 /// The length of an OPT record up to its options: root, type, payload, TTL, length.
 const OPT_HEADER_LENGTH: usize = 11;
-/// In the first eight bytes of a message: the flag of responses, the opcode, and the numbers of questions and answers.
+/// A mask for the first eight bytes of a message: the flag QR, the opcode, and the numbers of questions and answers.
 const OPCODE_AND_COUNTS: u64 = 0xF800_FFFF_FFFF;
 /// The value of the bits `OPCODE_AND_COUNTS` in a query with opcode QUERY and one question.
 const ONE_QUESTION: u64 = 0x1_0000;
-/// In the first eight bytes of a message: the id and the flag RD, which the response has in common with the query.
+/// A mask for the first eight bytes of a message: the id and the flag RD, which are copied into the response.
 const ID_AND_RD: u64 = 0xFFFF_0100_0000_0000;
 /// The first eight bytes of an authoritative response with code NOERROR, one question and no answers yet.
 const AUTHORITATIVE_RESPONSE: u64 = 0x8400_0001_0000;
 /// The first eight bytes of an OPT record: root, type, and zeros for payload, extended code, version and flags.
 const OPT_START: u64 = (kind::OPT as u64) << 40;
-/// In the first eight bytes of an OPT record: root, type and version.
+/// A mask for the first eight bytes of an OPT record: its owner (the root), its type and the EDNS version.
 const OPT_TYPE_AND_VERSION: u64 = 0xFFFF_FF00_0000_FF00;
-/// In the first eight bytes of an OPT record: the flag DO, which the response has in common with the query.
+/// A mask for the first eight bytes of an OPT record: the flag DO, which is copied into the response.
 const OPT_DO: u64 = 0x80;
 /// The first eight bytes of a client subnet option for an IPv4 /24: code, length 7, family 1, prefix 24 and
 /// scope 0.
@@ -72,22 +72,22 @@ struct SimpleQuery {
 }
 
 impl SimpleQuery {
-    /// Reads the rest of a message after the name, which ends at `name_end`. Returns nothing if the fast path cannot
+    /// Reads the rest of a message after the name, which ends at `name_end`. Returns `None` if the fast path cannot
     /// answer it.
     #[inline(always)]
     fn read(query: &Datagram, name_end: usize, sender: impl FnOnce() -> IpAddr) -> Option<Self> {
         // A slice of fixed length, whatever the length of the message: no further bounds checks are needed.
-        let rest: &[u8; TYPE_AND_CLASS_LENGTH + MAX_OPT_LENGTH] =
+        let after_name: &[u8; TYPE_AND_CLASS_LENGTH + MAX_OPT_LENGTH] =
             query.buffer.get(name_end..)?.first_chunk()?;
-        let (question, opt) = rest.split_first_chunk()?;
+        let (type_and_class, opt) = after_name.split_first_chunk()?;
         // The type in the upper half, the class in the lower one.
-        let question = u32::from_be_bytes(*question);
-        let (front, after_front) = query.buffer.split_first_chunk()?;
+        let type_and_class = u32::from_be_bytes(*type_and_class);
+        let (header_start, header_rest) = query.buffer.split_first_chunk()?;
         // The number of authority records in the upper half, the number of additional records in the lower
         // one.
-        let other_records = u32::from_be_bytes(*after_front.first_chunk()?);
-        let has_one_question = u64::from_be_bytes(*front) & OPCODE_AND_COUNTS == ONE_QUESTION;
-        let class = question as u16;
+        let other_records = u32::from_be_bytes(*header_rest.first_chunk()?);
+        let has_one_question = u64::from_be_bytes(*header_start) & OPCODE_AND_COUNTS == ONE_QUESTION;
+        let class = type_and_class as u16;
         if !has_one_question || class != CLASS_IN {
             return None;
         }
@@ -101,19 +101,22 @@ impl SimpleQuery {
         Some(Self {
             address: subnet.unwrap_or_else(|| sender().into()),
             has_subnet: subnet.is_some(),
-            kind: (question >> 16) as u16,
+            kind: (type_and_class >> 16) as u16,
             question_end: question_end as u16,
         })
     }
 }
 
-/// Reads an OPT record of version 0 and this length. Returns `Some(Some(address))` if its only option is a client
-/// subnet, `Some(None)` if it has no option or an empty subnet, and `None` if the fast path cannot answer the query.
+/// Reads an OPT record that must have version 0 and `length` bytes. Returns:
+///
+/// - `Some(Some(address))` if its only option is a client subnet
+/// - `Some(None)` if it has no option, or only a client subnet with prefix length 0
+/// - `None` if the fast path cannot answer the query
 #[inline(always)]
 fn read_opt(opt: &[u8; MAX_OPT_LENGTH], length: usize) -> Option<Option<Ip>> {
     let (head, options) = opt.split_first_chunk::<OPT_HEADER_LENGTH>()?;
-    let [.., high, low] = *head;
-    let options_length = usize::from(u16::from_be_bytes([high, low]));
+    let [.., length_high, length_low] = *head;
+    let options_length = usize::from(u16::from_be_bytes([length_high, length_low]));
     let is_opt_of_version_0 = u64::from_be_bytes(*head.first_chunk()?) & OPT_TYPE_AND_VERSION == OPT_START;
     if !is_opt_of_version_0 || OPT_HEADER_LENGTH + options_length != length {
         return None;
@@ -121,10 +124,10 @@ fn read_opt(opt: &[u8; MAX_OPT_LENGTH], length: usize) -> Option<Option<Ip>> {
     // The most common option, an IPv4 /24 of 11 bytes, is compared as a whole. Its last four bytes are the
     // scope, which is 0, and three bytes of the address. The shift turns these into the first address of the
     // network.
-    let front = u64::from_be_bytes(*options.first_chunk()?);
-    let network = options[7..].first_chunk()?;
-    if options_length == 11 && front == SUBNET_OF_24 {
-        return Some(Some(Ip::v4(u32::from_be_bytes(*network) << 8)));
+    let option_start = u64::from_be_bytes(*options.first_chunk()?);
+    let scope_and_address = options[7..].first_chunk()?;
+    if options_length == 11 && option_start == SUBNET_OF_24 {
+        return Some(Some(Ip::v4(u32::from_be_bytes(*scope_and_address) << 8)));
     }
     let options = options.get(..options_length)?;
     let Some((head, subnet)) = options.split_first_chunk() else {
@@ -141,8 +144,8 @@ fn read_opt(opt: &[u8; MAX_OPT_LENGTH], length: usize) -> Option<Option<Ip>> {
 
 /// A query on the fast path.
 ///
-/// Each step prefetches the memory that the next step reads. Therefore each step is taken for all queries of a batch
-/// before the next one.
+/// The steps are `read`, `look_up`, `find` and `answer`. Each prefetches the memory that the next one reads. To give
+/// that memory time to arrive, the caller takes one step for all queries of a batch, and only then the next step.
 #[derive(Debug)]
 pub struct FastPath<'s> {
     hash: NameHash,

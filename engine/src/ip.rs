@@ -4,8 +4,8 @@ use std::net::IpAddr;
 
 /// An IP address as numbers, which stay in registers when functions are inlined.
 ///
-/// This matters because the address of a query is passed on about ten times. `IpAddr` consists of bytes
-/// instead, and bytes that were written one by one are slow to read as a whole.
+/// This matters because the address of a query is passed between about ten functions. `IpAddr` stores single bytes
+/// instead, and the CPU stalls when it loads a whole word from bytes that were just written one by one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Ip {
     is_v6: bool,
@@ -45,7 +45,7 @@ impl Ip {
         }
     }
 
-    /// The number, by address family.
+    /// The family of the address, with the address as one number.
     #[inline(always)]
     pub fn family(self) -> Family {
         if !self.is_v6 {

@@ -29,12 +29,12 @@
 //! query_log          one query in N
 //! ```
 //!
-//! NOTIFY, UPDATE and zone transfers are not on this path if some zone uses them: `requests` hands them to Python.
+//! If some zone uses NOTIFY, UPDATE or zone transfers, these messages leave the path: `requests` hands them to Python.
 //!
 //! Each thread has a `worker` with its own random numbers, counters, rate limits and sampling. Threads share only the
-//! query log and the requests for Python, and never wait for them.
+//! query log and the queues of requests for Python, and never block on either.
 //!
-//! `publish` receives a change, `snapshot::format` reads it and makes the next snapshot.
+//! When Python sends a change to `publish`, `snapshot::format` reads it and builds the next snapshot.
 //!
 //! Terms that are not in Rust or the DNS standards:
 //!
@@ -47,6 +47,11 @@
 //! | client subnet | the network of the user for whom a resolver sends the query (RFC 7871) |
 //! | scope | the length of the prefix around the client subnet for which an answer is valid (RFC 7871) |
 //! | kind | the type of a record or question, because `type` is a keyword |
+//! | group | in an answer: the records of one pool. In a plan: client classes that may share a scope |
+//! | draw | how a query selects from a list: all items, all in rotation, or one by weight |
+//! | request | a message that Python answers, such as NOTIFY; an ordinary query is never called a request |
+//! | head | the part of a record between its owner name and its data: type, class, TTL and data length |
+//! | `at` | in a name such as `owner_at`: an offset in bytes, or an index |
 
 #![deny(unsafe_code)]
 

@@ -1,4 +1,4 @@
-//! Counts the queries for each steered name and line, for one thread. The same number selects the record that comes
+//! Counts the queries for each steered name and line, for one thread. The count also decides which record comes
 //! first in the next answer, so that the records of a name take turns.
 //!
 //! A steered name is one whose answer depends on the client's address. A line is a set of client networks.
@@ -15,7 +15,7 @@ const MAX_CHUNKS: usize = 8192;
 
 type Chunk = Box<[CacheLine]>;
 
-/// The counters of one cache line. The few counters of a name are mostly in the same one.
+/// The counters in one cache line. A name has few counters, which usually share a cache line.
 #[derive(Default)]
 #[repr(align(64))]
 struct CacheLine([AtomicU64; COUNTERS_PER_CACHE_LINE]);
@@ -65,10 +65,8 @@ impl NameCounters {
     pub fn prefetch(&self, index: u32) {
         let chunk = self.chunks.get(index as usize / COUNTERS_PER_CHUNK);
         if let Some(chunk) = chunk.and_then(OnceLock::get) {
-            prefetch_index(
-                chunk,
-                index as usize % COUNTERS_PER_CHUNK / COUNTERS_PER_CACHE_LINE,
-            );
+            let cache_line_index = index as usize % COUNTERS_PER_CHUNK / COUNTERS_PER_CACHE_LINE;
+            prefetch_index(chunk, cache_line_index);
         }
     }
 
@@ -92,8 +90,9 @@ impl NameCounters {
 }
 
 fn counter_in(chunk: &Chunk, index: u32) -> &AtomicU64 {
-    let at = index as usize % COUNTERS_PER_CHUNK;
-    &chunk[at / COUNTERS_PER_CACHE_LINE].0[at % COUNTERS_PER_CACHE_LINE]
+    let index_in_chunk = index as usize % COUNTERS_PER_CHUNK;
+    let CacheLine(counters) = &chunk[index_in_chunk / COUNTERS_PER_CACHE_LINE];
+    &counters[index_in_chunk % COUNTERS_PER_CACHE_LINE]
 }
 
 /// Consecutive counters: one for each line of a steered name.

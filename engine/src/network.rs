@@ -1,9 +1,9 @@
-//! Networks that clients are grouped by, and networks in settings.
+//! IP networks: the /24 or /56 that limits count a client under, and prefixes from the settings.
 
 use std::net::IpAddr;
 
 const V4_PREFIX_LENGTH: u32 = 24;
-/// At least what providers assign to one customer (RFC 6177).
+/// Providers usually assign a /56 or more to one customer (RFC 6177).
 const V6_PREFIX_LENGTH: u32 = 56;
 
 /// The /24 or /56 of an address. A client that controls one address usually controls all addresses in this network.
@@ -37,7 +37,7 @@ pub struct Prefix {
 }
 
 impl Prefix {
-    /// Returns nothing if the prefix is longer than the address.
+    /// Returns `None` if the prefix is longer than the address.
     pub fn new(address: IpAddr, length: u8) -> Option<Self> {
         let max_length = if address.is_ipv4() { 32 } else { 128 };
         (length <= max_length).then_some(Self { address, length })

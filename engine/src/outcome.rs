@@ -13,17 +13,17 @@ pub struct Outcome {
     pub steered: bool,
     /// The query had a valid server cookie, so its source address is not forged (RFC 7873 section 5.2.4).
     pub has_valid_cookie: bool,
-    /// The query is signed. Python verifies it, and signs the response.
+    /// The query has a TSIG signature. Python verifies it, and signs the response.
     pub signed: bool,
     /// The offset of the name that rate limits count; see `Resolution`. The name is in the question, so the
     /// offset is the same in query and response.
     pub counts_as: u16,
-    /// The name cannot be an invented one; see `Resolution`.
+    /// The queried name exists without a wildcard, so it is not a random name of a flood; see `Resolution`.
     pub is_listed: bool,
 }
 
 impl Outcome {
-    /// A response with this code, and nothing special.
+    /// The outcome of a plain response with this code: not truncated, steered or signed, and without a valid cookie.
     #[inline(always)]
     pub fn new(code: u8) -> Self {
         Self {
@@ -37,8 +37,8 @@ impl Outcome {
         }
     }
 
-    /// Whether the response may be dropped under overload, because a flood of random names from forged
-    /// addresses has such results: an error, or a name that no zone lists, such as one below a wildcard.
+    /// Whether the response may be dropped under overload. That applies to what a flood of random names from forged
+    /// addresses produces: errors, and answers for names that no zone lists, such as names below a wildcard.
     pub fn is_expendable(&self) -> bool {
         !self.has_valid_cookie && (self.code != rcode::NOERROR || !self.is_listed)
     }

@@ -11,9 +11,9 @@
 //! ```
 //!
 //! Neighbouring ranges with the same answer share a scope, whatever their lines, unless they are in different
-//! groups. Groups separate clients whose answers can differ after a change of health. They must not share a
-//! scope: some resolvers refresh an answer by querying for its scope, and would keep one answer for all these
-//! clients.
+//! groups. Clients are in different groups if their answers can differ after a change of health, even if they are equal
+//! now. Such clients must not share a scope: some resolvers refresh a cached answer by querying for its whole scope,
+//! and would continue to give all of them the same answer.
 
 use std::collections::HashMap;
 use std::mem;
@@ -48,7 +48,7 @@ impl PlanInput {
         entries.collect()
     }
 
-    /// Counts all classes under the line `default`.
+    /// An input with these answers, in which all classes are counted under the line `default`.
     pub fn of_answers(answer_of_class: Box<[u16]>) -> Self {
         Self {
             line_of_class: vec![0; answer_of_class.len()].into(),
@@ -68,17 +68,20 @@ pub struct Plan {
     pub lines: Box<[Box<str>]>,
     /// The highest index of an answer.
     pub highest_answer: u16,
-    /// The entry for queries that are sent from a private address. In `v4` and `v6` such addresses are only marked,
-    /// because a private client subnet is ignored.
+    /// The entry for queries whose source address is private. `v4` and `v6` have only a marker for private addresses,
+    /// so that a private client subnet can be recognized and ignored.
     private: ClassEntry,
 }
 
 impl Plan {
     /// `input` has one answer and one line for each class of `client_classes`.
     pub fn new(client_classes: &ClientClasses, input: &PlanInput) -> Result<Self, Unreadable> {
-        let classes = client_classes.classes as usize;
-        let groups_fit = [0, classes].contains(&input.group_of_class.len());
-        if input.answer_of_class.len() != classes || input.line_of_class.len() != classes || !groups_fit {
+        let class_count = client_classes.classes as usize;
+        let groups_fit = [0, class_count].contains(&input.group_of_class.len());
+        if input.answer_of_class.len() != class_count
+            || input.line_of_class.len() != class_count
+            || !groups_fit
+        {
             return Err(Unreadable::new("a plan does not fit the client classes"));
         }
         let highest_line = input.line_of_class.iter().copied().max().unwrap_or(0);
@@ -95,7 +98,8 @@ impl Plan {
         };
         let mut v4 = merge(&client_classes.v4, &entries);
         let mut v6 = merge(&client_classes.v6, &entries);
-        // If all clients are alike, it does not matter which address decides, and the scope can be 0.
+        // If all clients have the same group and answer, private addresses need no scope of their own. The
+        // scope is then 0.
         if all_share_scope(private, &v4) && all_share_scope(private, &v6) {
             join_private(private, &mut v4);
             join_private(private, &mut v6);
@@ -143,13 +147,13 @@ impl Plan {
 #[derive(Default)]
 pub struct Plans {
     client_classes: Arc<ClientClasses>,
-    known: HashMap<PlanInput, Weak<Plan>>,
-    /// With more plans than this in `known`, unused ones are removed.
+    by_input: HashMap<PlanInput, Weak<Plan>>,
+    /// When `by_input` has more plans than this, the unused ones are removed.
     cleanup_size: usize,
 }
 
 impl Plans {
-    /// Returns the plan in use, or makes a new one.
+    /// Returns the plan for this input: an existing one if some name still uses it, or else a new one.
     pub fn intern(
         &mut self,
         client_classes: &Arc<ClientClasses>,
@@ -157,13 +161,13 @@ impl Plans {
     ) -> Result<Arc<Plan>, Unreadable> {
         if !Arc::ptr_eq(&self.client_classes, client_classes) {
             self.client_classes = Arc::clone(client_classes);
-            self.known.clear();
+            self.by_input.clear();
         }
-        if let Some(plan) = self.known.get(&input).and_then(Weak::upgrade) {
+        if let Some(plan) = self.by_input.get(&input).and_then(Weak::upgrade) {
             return Ok(plan);
         }
         let plan = Arc::new(Plan::new(client_classes, &input)?);
-        self.known.insert(input, Arc::downgrade(&plan));
+        self.by_input.insert(input, Arc::downgrade(&plan));
         self.remove_unused();
         Ok(plan)
     }
@@ -171,9 +175,9 @@ impl Plans {
     /// Removes unused plans, but only when their number may have doubled: looking at all of them for each new plan
     /// would take quadratic time.
     fn remove_unused(&mut self) {
-        if self.known.len() > self.cleanup_size {
-            self.known.retain(|_, plan| plan.strong_count() > 0);
-            self.cleanup_size = 2 * self.known.len() + 16;
+        if self.by_input.len() > self.cleanup_size {
+            self.by_input.retain(|_, plan| plan.strong_count() > 0);
+            self.cleanup_size = 2 * self.by_input.len() + 16;
         }
     }
 }

@@ -39,8 +39,8 @@ impl Published {
         self.current.load()
     }
 
-    /// Applies a change to the current snapshot, or with `whole` to an empty snapshot, and publishes the
-    /// result.
+    /// Applies a change and publishes the result. If `whole` is true, the change describes a whole snapshot, and is
+    /// applied to an empty one instead of the current one.
     pub fn publish(&self, change: &[u8], whole: bool) -> Result<(), Unreadable> {
         let mut builder = self.builder();
         let current = self.current.load_full();
@@ -85,7 +85,7 @@ impl Published {
         sums
     }
 
-    /// The number of queries for a steered name by line; nothing if it is not steered.
+    /// The number of queries for a steered name by line; `None` if it is not steered.
     pub fn by_line_of(&self, name: &[u8], kind: u16) -> Option<Vec<(Box<str>, u64)>> {
         let current = self.current.load_full();
         let steered = current.steered_at(name, kind)?;
@@ -98,15 +98,12 @@ impl Published {
     pub fn top_names(&self, max_count: usize) -> (Vec<(Vec<u8>, u16, u64)>, u64) {
         let current = self.current.load_full();
         let reader = self.counters.reader();
-        let counts = current.all_steered().map(|(name, steered)| {
-            let sum = steered
-                .counters()
-                .indexes()
-                .map(|counter| reader.at(counter))
-                .sum();
+        let totals = current.all_steered().map(|(name, steered)| {
+            let counter_indexes = steered.counters().indexes();
+            let sum = counter_indexes.map(|counter| reader.at(counter)).sum();
             (sum, name, steered.kind())
         });
-        let mut ranking: Vec<(u64, &[u8], u16)> = counts.collect();
+        let mut ranking: Vec<(u64, &[u8], u16)> = totals.collect();
         let mut sum_of_others = 0;
         if max_count < ranking.len() {
             ranking.select_nth_unstable_by_key(max_count, |&(sum, name, kind)| (Reverse(sum), name, kind));
@@ -124,8 +121,8 @@ impl Published {
     }
 }
 
-/// Waits briefly until no other thread uses the old snapshot, so that this thread frees it. A serving thread
-/// that had to free it would delay its answers.
+/// Waits briefly until no other thread uses the old snapshot, and then drops it. Whoever drops the last reference has
+/// to free the memory, and in a serving thread that would delay answers.
 fn release(old: Arc<Snapshot>) {
     for _ in 0..MAX_RELEASE_ATTEMPTS {
         if Arc::strong_count(&old) == 1 {

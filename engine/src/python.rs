@@ -151,11 +151,11 @@ impl Engine {
         threads: usize,
         proxied: bool,
     ) -> PyResult<Vec<(String, u16)>> {
-        let mut wanted = Vec::new();
+        let mut addresses = Vec::new();
         for (host, port) in listen {
-            wanted.push(SocketAddr::new(address(&host)?, port));
+            addresses.push(SocketAddr::new(address(&host)?, port));
         }
-        let bound = py.detach(|| self.service().bind(&wanted, threads, proxied))?;
+        let bound = py.detach(|| self.service().bind(&addresses, threads, proxied))?;
         Ok(bound
             .into_iter()
             .map(|address| (address.ip().to_string(), address.port()))
@@ -190,7 +190,7 @@ impl Engine {
         Ok(())
     }
 
-    /// For each cause: its name, the number of drops, and the address of a recent sender.
+    /// For each cause of drops at proxy addresses: its name, the number of drops, and the address of a recent sender.
     fn proxy_drops(&self) -> Vec<(&'static str, u64, Option<String>)> {
         let proxies = Arc::clone(&self.service().proxies);
         let mut tuples = Vec::new();
@@ -201,7 +201,7 @@ impl Engine {
         tuples
     }
 
-    /// Returns why the driver refused native mode, if it did.
+    /// Starts AF_XDP on an interface. If the driver refused native mode, returns its error message.
     fn attach_xdp(
         &self,
         py: Python<'_>,
@@ -300,13 +300,13 @@ impl Engine {
         py.detach(|| self.service().stop());
     }
 
-    /// Counters by their Python names, then responses by code over UDP and over TCP.
+    /// Returns the counters by their Python names, the UDP responses by response code, and the TCP responses by code.
     #[allow(clippy::type_complexity)]
     fn counters(&self) -> (HashMap<&'static str, u64>, Vec<u64>, Vec<u64>) {
         let sums = self.published.counters.read();
         let [silence_udp, silence_tcp] = sums.dropped;
         let [udp, tcp] = sums.codes.map(|codes| codes.to_vec());
-        let named = [
+        let counters_by_name = [
             ("silence_udp", silence_udp),
             ("silence_tcp", silence_tcp),
             ("truncated", sums.truncated),
@@ -324,7 +324,7 @@ impl Engine {
             ("samples_lost", self.published.query_log.lost()),
             ("requests_lost", self.published.requests.lost()),
         ];
-        (named.into(), udp, tcp)
+        (counters_by_name.into(), udp, tcp)
     }
 
     /// Takes the log entries that were added since the last call.
@@ -333,12 +333,13 @@ impl Engine {
         entries.into_iter().map(entry_tuple).collect()
     }
 
-    /// A descriptor that is readable while requests wait.
+    /// A file descriptor that is readable as long as there are requests for `take_requests`.
     fn requests_descriptor(&self) -> PyResult<RawFd> {
         Ok(self.published.requests.descriptor()?)
     }
 
-    /// Takes all requests: the datagrams, and the connections with the fields of the Python class `ConnectionRequest`.
+    /// Takes all waiting requests: those over UDP, and those over TCP. Each of the latter is a tuple with the fields of
+    /// the Python class `ConnectionRequest`.
     #[allow(clippy::type_complexity)]
     fn take_requests(&self) -> (Vec<Request>, Vec<(RawFd, String, &'static str, Vec<u8>)>) {
         let (datagrams, connections) = self.published.requests.take();
@@ -366,7 +367,7 @@ impl Engine {
             .collect()
     }
 
-    /// The number of queries for one steered name and type by line; nothing if the name is not steered.
+    /// The number of queries for one steered name and type by line; `None` if the name is not steered.
     fn queries_by_line_of(&self, name: &[u8], kind: u16) -> Option<Vec<(String, u64)>> {
         let sums = self.published.by_line_of(name, kind)?;
         Some(

@@ -24,7 +24,7 @@ pub struct Query<'m> {
 }
 
 impl<'m> Query<'m> {
-    /// Returns nothing if the message must not be answered.
+    /// Returns `None` if the message must not be answered.
     #[inline(always)]
     pub fn read(message: &'m [u8]) -> Option<Self> {
         let header = Header::read(message).filter(|header| !header.response)?;
@@ -40,8 +40,8 @@ impl<'m> Query<'m> {
             (None, 0) => Some(QUESTION_AT),
             (None, _) => None,
         };
-        let additional = question_end.map(|end| read_additional(message, header.counts, end));
-        let (additional, readable) = match additional {
+        let parsed_records = question_end.map(|end| read_additional(message, header.counts, end));
+        let (additional, is_readable) = match parsed_records {
             Some(Ok(additional)) => (additional, true),
             Some(Err(_)) | None => (Additional::default(), false),
         };
@@ -54,7 +54,7 @@ impl<'m> Query<'m> {
             name: name.map_or(Name::ROOT, |(name, _)| name),
             header,
             question,
-            malformed: !readable || edns.as_ref().is_some_and(|edns| edns.malformed),
+            malformed: !is_readable || edns.as_ref().is_some_and(|edns| edns.malformed),
             edns,
             signature_length,
         })
@@ -65,7 +65,7 @@ impl<'m> Query<'m> {
         self.question.as_ref().map(|question| (&self.name, question.kind))
     }
 
-    /// The client subnet, including an empty one.
+    /// The client subnet, even if its prefix length is 0.
     pub fn subnet(&self) -> Option<Subnet> {
         self.edns.as_ref().and_then(|edns| edns.subnet)
     }

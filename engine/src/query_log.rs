@@ -1,4 +1,4 @@
-//! Samples queries for the query log, and holds the entries until they are taken.
+//! Samples queries for the query log, and holds the entries until Python takes them.
 
 use std::mem::take;
 use std::net::IpAddr;
@@ -28,7 +28,7 @@ pub struct LogEntry {
     pub client: Client,
     /// The client subnet: address and prefix length.
     pub subnet: Option<(IpAddr, u8)>,
-    /// Name (in wire format and lower case) and type; nothing if they cannot be read.
+    /// Name (in wire format and lower case) and type; `None` if they cannot be read.
     pub question: Option<(Box<[u8]>, u16)>,
     /// The response code.
     pub code: u8,
@@ -43,8 +43,8 @@ pub struct LogEntry {
 }
 
 impl LogEntry {
-    /// Parses `message` again, because the result of parsing is not kept. Returns nothing for messages that must not
-    /// be answered.
+    /// The entry for an answered query. `message` is parsed again here, so that unlogged queries need not keep their
+    /// parsed form. Returns `None` for messages that must not be answered.
     pub fn of(
         message: &[u8],
         client: Client,
@@ -147,7 +147,7 @@ impl Sampler {
         self.countdown -= 1;
     }
 
-    /// Counts a query, and returns whether it is logged. If so, `log` or `reset` must be called.
+    /// Counts a query, and returns whether it is to be logged. If so, call `log` or `reset` after answering it.
     pub fn is_due(&mut self) -> bool {
         if !self.logs_next_query() {
             self.skip_query();
@@ -176,7 +176,7 @@ impl Sampler {
         }
     }
 
-    /// Does not log the current query.
+    /// Ends the current query without logging it.
     pub fn reset(&mut self) {
         self.sampling = false;
         self.line = None;

@@ -9,13 +9,13 @@ use crate::search_tree::SearchTree;
 /// The mean number of addresses that remain to be searched after the index.
 const STARTS_PER_ENTRY: usize = 4;
 
-/// An address as a number.
+/// An IP address as a number: `u32` for IPv4, `u128` for IPv6.
 pub trait Address: Copy + Ord + Debug {
     /// The lowest address.
     const ZERO: Self;
     /// The number of leading bits that two addresses have in common.
     fn shared_bits(self, other: Self) -> u8;
-    /// The address before this one, which must not be the lowest.
+    /// This address minus one. Do not call it on `ZERO`.
     fn previous(self) -> Self;
     /// The index for this address family.
     type Index: Debug + Send + Sync;
@@ -70,12 +70,12 @@ impl Address for u32 {
         let prefix_bits = (count / STARTS_PER_ENTRY).max(1).ilog2();
         let shift = u32::BITS - prefix_bits;
         let mut first_with_prefix = Vec::with_capacity((1 << prefix_bits) + 1);
-        for (number, address) in ascending.enumerate() {
+        for (position, address) in ascending.enumerate() {
             // The shift is done in u64, because an index without prefix bits shifts by all 32 bits.
             let prefix = (u64::from(address) >> shift) as usize;
-            // Adds this prefix, and earlier prefixes that have no address. If the prefix is already listed,
-            // nothing changes.
-            first_with_prefix.resize(first_with_prefix.len().max(prefix + 1), number as u32);
+            // Extends the table up to this prefix. Skipped prefixes, which have no address, point to this address too.
+            // If an earlier address had the same prefix, the table is long enough and nothing changes.
+            first_with_prefix.resize(first_with_prefix.len().max(prefix + 1), position as u32);
         }
         first_with_prefix.resize((1 << prefix_bits) + 1, count as u32);
         V4Index {
@@ -127,13 +127,13 @@ impl Address for u128 {
     }
 
     fn candidates(self, index: &V6Index) -> Candidates {
-        let upper = (self >> 64) as u64;
-        let last = index.upper.last_up_to(upper);
+        let upper_half = (self >> 64) as u64;
+        let last = index.upper.last_up_to(upper_half);
         // Several entries may have this upper half. The search then begins at the last entry with a lower one.
-        let first = if index.upper.at(last) == upper {
-            upper
+        let first = if index.upper.at(last) == upper_half {
+            upper_half
                 .checked_sub(1)
-                .map_or(0, |below| index.upper.last_up_to(below))
+                .map_or(0, |previous_half| index.upper.last_up_to(previous_half))
         } else {
             last
         };

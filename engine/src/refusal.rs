@@ -10,8 +10,8 @@ pub const NOT_AUTHORITATIVE: ExtendedError = ExtendedError { code: 20, text: "" 
 pub const NOT_SUPPORTED: ExtendedError = ExtendedError { code: 21, text: "" };
 /// No record can have this type.
 pub const INVALID_TYPE: ExtendedError = ExtendedError { code: 30, text: "" };
-/// No server is available for the client. The registry has no code for this: code 22 is for resolvers that cannot reach
-/// the servers of a zone.
+/// No address is available for the client. It uses code 0 ("Other"), because no registered code fits: code 22 ("No
+/// Reachable Authority") is for resolvers that cannot reach the name servers of a zone.
 pub const NOTHING_AVAILABLE: ExtendedError = ExtendedError {
     code: 0,
     text: "nothing is available for this client",
@@ -44,7 +44,7 @@ impl Refusal {
         }
     }
 
-    /// The error for a type in class IN.
+    /// The error for a question of class IN with this type; `None` if the type can be queried.
     pub fn of_kind(kind: u16) -> Option<Self> {
         match kind {
             kind::AXFR | kind::IXFR => Some(Self::with_reason(rcode::REFUSED, NOT_SUPPORTED)),

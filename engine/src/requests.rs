@@ -24,8 +24,8 @@ const OPCODE_QUERY: u8 = 0;
 const OPCODE_NOTIFY: u8 = 4;
 const OPCODE_UPDATE: u8 = 5;
 
-/// The kinds of requests that some zone uses, one bit for each. The engine answers all other kinds with an
-/// error.
+/// The kinds of requests that at least one zone accepts, as one bit for each kind. Python gets only these kinds. The
+/// engine answers the others with an error.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct RequestKinds(pub u8);
 
@@ -76,7 +76,7 @@ fn kind_of_query(message: &[u8], transport: Transport) -> u8 {
 pub struct DatagramRequest {
     /// The message.
     pub message: Box<[u8]>,
-    /// The response to a signed query, which Python signs; empty for requests.
+    /// If the message is a signed query: the engine's response, which Python has to sign. Otherwise empty.
     pub answer: Box<[u8]>,
     /// The address that it came from.
     pub client: IpAddr,
@@ -91,7 +91,7 @@ pub struct ConnectionRequest {
     pub stream: OwnedFd,
     /// The client. Its transport is UDP if a proxy forwards datagrams over the connection.
     pub client: Client,
-    /// What was received but not answered, beginning with the length of the request.
+    /// The bytes that were received but not answered, beginning with the two-byte length of the request.
     pub received: Box<[u8]>,
 }
 
@@ -117,21 +117,21 @@ impl Requests {
         self.announce(queue.add(request));
     }
 
-    /// Adds a connection. If there are too many, it is closed.
+    /// Adds a connection. If the queue is full, the connection is closed.
     pub fn add_connection(&self, request: ConnectionRequest) {
         self.announce(self.connections.add(request));
     }
 
     /// Wakes Python for a request that was added, or counts a request that was lost.
-    fn announce(&self, added: bool) {
-        if !added {
+    fn announce(&self, was_added: bool) {
+        if !was_added {
             self.lost.fetch_add(1, Ordering::Relaxed);
         } else if let Some(waker) = self.waker.get() {
             waker.wake();
         }
     }
 
-    /// A descriptor that becomes readable when a request is added, until all are taken.
+    /// A file descriptor that is readable from the moment a request is added until `take` is called.
     pub fn descriptor(&self) -> io::Result<RawFd> {
         if let Some(waker) = self.waker.get() {
             return Ok(waker.as_raw_fd());

@@ -23,7 +23,7 @@ use crate::worker::Worker;
 const OPCODE_QUERY: u8 = 0;
 const MAX_TCP_RESPONSE_LENGTH: usize = 65_535;
 
-/// Writes the response to `message` into `out`. Returns nothing if the message must not be answered. `worker` has the
+/// Writes the response to `message` into `out`. Returns `None` if the message must not be answered. `worker` has the
 /// counters and random numbers of this thread.
 ///
 /// A message is not answered if it is a response itself, because two servers could otherwise answer each other for
@@ -60,7 +60,7 @@ impl Query<'_> {
             .question
             .as_ref()
             .map_or(QUESTION_AT, |question| question.end);
-        // `Query::read` has checked that the message is long enough: the empty header is never used.
+        // `Query::read` has checked that the message is long enough, so the fallback of zeros is never used.
         let header_and_question = self
             .message
             .get(..question_end)
@@ -81,7 +81,8 @@ impl Query<'_> {
         }
     }
 
-    /// The error for a query that is not looked up at all; nothing if it is valid. The first error found decides.
+    /// The error for a query that is rejected before any lookup; `None` if the query is valid. If several errors apply,
+    /// the first one below is returned.
     #[inline(always)]
     fn refusal(&self, options: &ResponseOptions<'_>) -> Option<Refusal> {
         if self.header.opcode != OPCODE_QUERY {
@@ -131,8 +132,8 @@ impl Query<'_> {
             .edns
             .as_ref()
             .filter(|edns| edns.dnssec_ok && resolution.signed);
-        let queries_proof = resolution.signed && asks_for_proof(question.kind, &resolution);
-        if dnssec_edns.is_some() || queries_proof {
+        let is_query_for_proof = resolution.signed && asks_for_proof(question.kind, &resolution);
+        if dnssec_edns.is_some() || is_query_for_proof {
             let request = Request {
                 kind: question.kind,
                 question_end: question.end,
@@ -143,7 +144,7 @@ impl Query<'_> {
             complete(snapshot, request, &mut resolution, &mut response, worker);
         }
         let truncated = response.truncated();
-        // `resolve` gives each of these codes for one reason only.
+        // `resolve` returns each of these codes for one cause only, so the code determines the extended error.
         let reason = match resolution.code {
             rcode::REFUSED => Some(NOT_AUTHORITATIVE),
             rcode::SERVFAIL => Some(NOTHING_AVAILABLE),
@@ -163,7 +164,8 @@ impl Query<'_> {
         }
     }
 
-    /// Answers queries of class CHAOS, such as version.bind, as far as the settings allow.
+    /// Answers queries of class CHAOS, such as version.bind. They are refused unless the settings have a text
+    /// for the name.
     fn describe_server(
         &self,
         question: &Question,

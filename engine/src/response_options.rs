@@ -10,13 +10,13 @@ use crate::wire::opt::{reserved_size, ExtendedError, Opt, OptionValues};
 
 /// The options for one response.
 pub struct ResponseOptions<'a> {
-    /// The settings.
+    /// The server's settings, such as its cookie secrets and its NSID.
     pub server_options: &'a ServerOptions,
     /// The OPT record of the query, if it has one.
     pub edns: Option<&'a Edns<'a>>,
-    /// The option values.
+    /// The values that are sent in the response.
     pub values: OptionValues<'a>,
-    /// The result of checking the cookie; nothing if the query has none, or if cookies are disabled.
+    /// The result of checking the cookie; `None` if the query has none, or if cookies are disabled.
     pub cookie: Result<Option<Validity>, Malformed>,
 }
 
@@ -39,9 +39,9 @@ impl<'a> ResponseOptions<'a> {
             return options;
         };
         if let Some(cookie) = edns.cookie.filter(|_| !server_options.secrets.is_empty()) {
-            let result = Cookie::check(&server_options.secrets, cookie, client.address, now());
-            options.values.cookie = result.ok().flatten().map(|cookie| cookie.reply);
-            options.cookie = result.map(|cookie| cookie.map(|cookie| cookie.validity));
+            let checked = Cookie::check(&server_options.secrets, cookie, client.address, now());
+            options.values.cookie = checked.ok().flatten().map(|cookie| cookie.reply);
+            options.cookie = checked.map(|cookie| cookie.map(|cookie| cookie.validity));
         }
         if edns.wants_keepalive && client.transport == Transport::Tcp && server_options.tcp_idle > 0 {
             options.values.keepalive = Some(server_options.tcp_idle);
@@ -57,7 +57,7 @@ impl<'a> ResponseOptions<'a> {
         self.edns.map_or(0, |edns| reserved_size(edns, &self.values))
     }
 
-    /// The OPT record, if the query has one.
+    /// The OPT record for the response; `None` if the query had none.
     pub fn opt(&self, scope: u8, reason: Option<ExtendedError>) -> Option<Opt<'_>> {
         self.edns.map(|edns| Opt {
             edns,
@@ -68,7 +68,8 @@ impl<'a> ResponseOptions<'a> {
         })
     }
 
-    /// The outcome, except for what depends on the answer.
+    /// An outcome with this code and the result of the cookie check. The caller sets the fields that depend
+    /// on the answer.
     pub fn outcome(&self, code: u8) -> Outcome {
         Outcome {
             has_valid_cookie: self.cookie == Ok(Some(Validity::Valid)),

@@ -23,9 +23,9 @@ impl Rng {
     /// A number from 0 up to, but not including, `bound`; 0 if the bound is 0.
     pub fn below(&mut self, bound: u64) -> u64 {
         self.0 = self.0.wrapping_add(0x9E37_79B9_7F4A_7C15);
-        let z = mix(self.0);
-        // Scales `z` to the bound without a division: the upper half of the product is below `bound`.
-        ((u128::from(z) * u128::from(bound)) >> 64) as u64
+        let random = mix(self.0);
+        // Scales the number to the bound without a division: the upper half of the product is below `bound`.
+        ((u128::from(random) * u128::from(bound)) >> 64) as u64
     }
 }
 

@@ -57,8 +57,8 @@ impl SearchTree {
     pub fn last_up_to(&self, bound: u64) -> usize {
         let mut at = 0;
         for (height, level) in self.levels.iter().enumerate().rev() {
-            // The number of valid indexes: numbers in the lowest level, and otherwise nodes of the level
-            // below.
+            // The result of this level is an index into the level below. For the lowest level, it is an index
+            // into the numbers.
             let index_count = match height {
                 0 => self.length,
                 _ => self.levels[height - 1].len(),
@@ -71,7 +71,7 @@ impl SearchTree {
     }
 }
 
-/// Packs the numbers into nodes. The last node is padded with the highest number.
+/// Packs the numbers into nodes. The last node is padded with `u64::MAX`.
 fn nodes(numbers: impl Iterator<Item = u64>) -> Box<[Node]> {
     let mut nodes = Vec::new();
     for (at, number) in numbers.enumerate() {

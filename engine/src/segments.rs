@@ -11,8 +11,8 @@ use crate::range_index::{Address, Candidates};
 /// A private client subnet says nothing about the client, so the source address of the query decides.
 const PRIVATE: u16 = u16::MAX;
 
-/// What a plan contains for a client class: the indexes of its group, its answer and its line. They are one number, so
-/// that neighbouring ranges are compared in one step.
+/// What a plan contains for a client class: the indexes of its group, its answer and its line. The three are packed
+/// into one number, so that the entries of neighbouring ranges can be compared in one instruction.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ClassEntry(u64);
 
@@ -58,7 +58,8 @@ pub struct Match {
     pub line: u16,
     /// The prefix length for which the answer is valid (RFC 7871).
     pub scope: u8,
-    /// The address is private and matches no line. A client subnet with this address is ignored, within `scope`.
+    /// The address is private and matches no line. If it came from a client subnet, the source address of the query
+    /// selects the answer instead, and only `scope` is used from this match.
     pub is_private: bool,
 }
 
@@ -73,10 +74,12 @@ struct Segment<A> {
     line: u16,
 }
 
-/// Neighbouring segments with the same group and answer: the index of the first, and the index after the last.
+/// A run: consecutive segments with the same group and answer, which can share a scope.
 #[derive(Debug, Clone, Copy)]
 struct Run {
+    /// The index of the first segment.
     first: u32,
+    /// The index after the last segment.
     after: u32,
 }
 
@@ -125,14 +128,15 @@ impl<A: Address> Segments<A> {
     #[inline(always)]
     pub fn find(&self, address: A, candidates: Candidates) -> Match {
         let candidates = candidates.range();
-        let not_above =
+        let count_not_above =
             self.segments[candidates.clone()].partition_point(|&Segment { start, .. }| start <= address);
         // The first segment starts at zero, so there is always one at or below the address.
-        let at = (candidates.start + not_above).saturating_sub(1);
+        let at = (candidates.start + count_not_above).saturating_sub(1);
         let Segment { answer, line, .. } = self.segments[at];
-        let differs = |other: Option<&Segment<A>>| other.is_none_or(|other| other.answer != answer);
+        let has_other_answer = |other: Option<&Segment<A>>| other.is_none_or(|other| other.answer != answer);
         // `runs` is read only if a neighbour has the same answer: otherwise it may be empty.
-        let is_alone = differs(self.segments.get(at.wrapping_sub(1))) && differs(self.segments.get(at + 1));
+        let is_alone = has_other_answer(self.segments.get(at.wrapping_sub(1)))
+            && has_other_answer(self.segments.get(at + 1));
         let (first, after) = if is_alone {
             (at, at + 1)
         } else {
@@ -157,16 +161,16 @@ impl<A: Address> Segments<A> {
 
 /// Replaces the class of each range with its entry, and merges neighbouring ranges with equal entries.
 pub fn merge<A: Address>(ranges: &Ranges<A>, entries: &[ClassEntry]) -> Vec<MergedRange<A>> {
-    let merged = change_points(&ranges.values, entries)
+    let merged_ranges = change_points(&ranges.values, entries)
         .into_iter()
         .map(|at| MergedRange {
             start: ranges.starts[at as usize],
             entry: entries[usize::from(ranges.values[at as usize])],
         });
-    merged.collect()
+    merged_ranges.collect()
 }
 
-/// Whether all addresses but private ones may be in one scope with the clients of `entry`.
+/// Whether every range, except the private ones, has the group and the answer of `entry`.
 pub fn all_share_scope<A: Address>(entry: ClassEntry, ranges: &[MergedRange<A>]) -> bool {
     ranges
         .iter()
@@ -184,15 +188,15 @@ pub fn join_private<A: Address>(entry: ClassEntry, ranges: &mut [MergedRange<A>]
 
 /// The index of the first range, and of each range whose entry differs from the previous range's.
 ///
-/// Every index is written, and the next one overwrites it if it is not a change point. An `if` would be an
-/// unpredictable branch, and several times slower.
+/// The loop writes every index, but advances only if the entry has changed, so other indexes are overwritten. An `if`
+/// would be an unpredictable branch, and several times slower.
 fn change_points(classes: &[u16], entries: &[ClassEntry]) -> Vec<u32> {
     let mut indexes = vec![0; classes.len()];
-    let Some(&first) = classes.first() else {
+    let Some(&first_class) = classes.first() else {
         return indexes;
     };
-    // Any value that differs from the first, so that the first range is kept.
-    let mut previous = ClassEntry(!entries[usize::from(first)].0);
+    // Inverting the bits gives a value that differs from the first entry, so the first range is always kept.
+    let mut previous = ClassEntry(!entries[usize::from(first_class)].0);
     let mut count = 0;
     for (at, &class) in classes.iter().enumerate() {
         let entry = entries[usize::from(class)];

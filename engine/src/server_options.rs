@@ -17,8 +17,8 @@ pub struct ServerOptions {
     pub hostname: Box<[u8]>,
     /// The current secret, then previous ones whose cookies are still valid. Without secrets, cookies are ignored.
     pub secrets: Box<[Secret]>,
-    /// The idle timeout of TCP connections in tenths of a second, sent to clients that ask for it (RFC 7828); 0: not
-    /// sent.
+    /// The idle timeout of TCP connections in tenths of a second, which is sent to clients that ask for it (RFC 7828).
+    /// With 0, the default timeout applies and is not sent.
     pub tcp_idle: u16,
     /// Whether errors are sent with a reason (RFC 8914).
     pub extended_errors: bool,
@@ -29,7 +29,7 @@ pub struct ServerOptions {
 }
 
 impl ServerOptions {
-    /// The answer for this name in class CHAOS; nothing if it is unknown or disabled.
+    /// The answer for this name in class CHAOS; `None` if it is unknown or disabled.
     pub fn chaos_text(&self, name: &[u8]) -> Option<&[u8]> {
         let text: &[u8] = match name {
             b"\x07version\x04bind\x00" | b"\x07version\x06server\x00" => &self.version,

@@ -16,7 +16,7 @@ pub struct Worker {
     pub rng: Rng,
     /// The counters of this thread.
     pub counts: Arc<Counts>,
-    /// The time of the current batch in seconds since 1970, once a query has needed it.
+    /// The time of the current batch in seconds since 1970; `None` until a query of the batch needs it.
     now: Option<u32>,
     /// Rate limits by network.
     pub limiter: Limiter,
@@ -48,7 +48,7 @@ impl Worker {
         self.now = None;
     }
 
-    /// Seconds since 1970. Few queries need the time.
+    /// Seconds since 1970. The clock is read only on demand, because only cookies and DNSSEC need the time.
     pub fn now(&mut self) -> u32 {
         *self.now.get_or_insert_with(|| {
             let since_epoch = SystemTime::now().duration_since(UNIX_EPOCH);

@@ -171,7 +171,7 @@ fn in_pieces(context: &ServeContext, bytes: &[u8], sizes: Vec<u8>) -> Vec<u8> {
     let mut scratch = Vec::new();
     while connection
         .advance(context, &mut worker, &mut scratch)
-        .is_ok_and(|progress| !progress.has_request)
+        .is_ok_and(|progress| !progress.next_is_for_python)
     {}
     drop(connection);
     wire.take().output

@@ -1,7 +1,7 @@
-//! Completes a response for a client that validates: signatures of all record sets that our zones are
-//! authoritative for, and proofs that something does not exist.
+//! Completes a response for a client that validates DNSSEC. It adds signatures to all record sets that our zones are
+//! authoritative for, and proofs that a name or a type does not exist.
 //!
-//! A record set below a wildcard is signed with the name that was queried, as if it existed, so it needs no proof.
+//! Records from a wildcard are signed with the queried name, as if that name existed, so they need no such proof.
 
 use std::borrow::Cow;
 use std::ops::Range;
@@ -19,23 +19,24 @@ use crate::wire::response::{Owner, Response, Section};
 use crate::wire::{kind, rcode};
 use crate::worker::Worker;
 
-/// What the response depends on, besides the records.
+/// The properties of the query that decide how its response is completed.
 #[derive(Debug, Clone, Copy)]
 pub struct Request {
     /// The type in the question.
     pub kind: u16,
     /// The offset after the question.
     pub question_end: usize,
-    /// The client wants signatures and proofs (the flag DO). Otherwise it gets only the type in the question.
+    /// The client wants signatures and proofs (the flag DO). Without the flag, it gets NSEC or RRSIG records only if
+    /// the question has that type.
     pub dnssec_ok: bool,
     /// The client accepts NXDOMAIN with a compact proof (the flag CO of RFC 9824 section 5.1).
     pub compact_ok: bool,
-    /// Over UDP, responses can be truncated.
+    /// The transport of the query. Only over UDP can a response be truncated to avoid making a signature.
     pub transport: Transport,
 }
 
-/// Whether the answer is the NSEC record of a name, or its signature. Every name of a signed zone has both, and a query
-/// for them needs no flag DO (RFC 3225 section 3).
+/// Whether the query asks for the NSEC or RRSIG record of an existing name. `resolve` finds no such records, because
+/// they are made here. A query for these types needs no flag DO (RFC 3225 section 3).
 pub fn asks_for_proof(kind: u16, resolution: &Resolution) -> bool {
     matches!(kind, kind::NSEC | kind::RRSIG)
         && resolution.code == rcode::NOERROR
@@ -76,11 +77,11 @@ pub fn complete(
 /// A record set of the response.
 struct Part<'a> {
     set: RecordSet<'a>,
-    /// The zone that signs it.
+    /// The zone whose keys sign the record set; `None` if it is sent without signatures.
     signer: Option<&'a Zone>,
     /// If the record set does not fit, the response must be truncated.
     is_needed: bool,
-    /// Only the signatures are sent.
+    /// The records are left out, and only their signatures are sent. This answers a query of type RRSIG.
     is_hidden: bool,
 }
 
@@ -105,7 +106,7 @@ impl<'a> Part<'a> {
         }
     }
 
-    /// A record set that the response did not have.
+    /// A new record set, which was not in the unsigned response.
     fn added(
         section: Section,
         owner: Name,
@@ -129,18 +130,18 @@ impl<'a> Part<'a> {
 
     /// The length of the records and their signatures in bytes, if the owner name is a pointer (2 bytes).
     fn length(&self) -> usize {
-        let records: usize = if self.is_hidden {
+        let records_length: usize = if self.is_hidden {
             0
         } else {
             self.set.records.iter().map(|record| 2 + record.len()).sum()
         };
-        records + self.signatures_length()
+        records_length + self.signatures_length()
     }
 
     /// The length of the signatures in bytes, if the owner name is a pointer (2 bytes).
     fn signatures_length(&self) -> usize {
-        let length = |zone: &Zone| zone.keys().len() * (2 + record_length(zone.origin()));
-        self.signer.map_or(0, length)
+        let length_for_zone = |zone: &Zone| zone.keys().len() * (2 + record_length(zone.origin()));
+        self.signer.map_or(0, length_for_zone)
     }
 }
 
@@ -154,20 +155,20 @@ fn prove<'a>(
     parts: &mut Vec<Part<'a>>,
 ) {
     // The authority section has the NS records of a delegation, or the SOA record of a negative answer.
-    let Some(authority) = parts
+    let Some(authority_index) = parts
         .iter()
         .position(|part| part.set.section == Section::Authority)
     else {
         return;
     };
-    if parts[authority].set.kind() == kind::NS {
-        let cut = parts[authority].set.owner;
-        let cut_at = parts[authority].set.owner_at;
+    if parts[authority_index].set.kind() == kind::NS {
+        let cut = parts[authority_index].set.owner;
+        let cut_at = parts[authority_index].set.owner_at;
         require_glue(cut.as_wire(), parts);
-        parts.extend(delegation_signer(snapshot, cut, cut_at));
+        parts.extend(ds_or_denial(snapshot, cut, cut_at));
         return;
     }
-    let (Some(zone), Some(name_at)) = (parts[authority].signer, resolution.denied_at) else {
+    let (Some(zone), Some(name_at)) = (parts[authority_index].signer, resolution.denied_at) else {
         return;
     };
     let Ok((name, _)) = Name::read(unsigned, usize::from(name_at)) else {
@@ -177,16 +178,16 @@ fn prove<'a>(
         rcode::NXDOMAIN => NO_NAME.to_vec(),
         _ => types_at(snapshot, zone, name.as_wire(), request.kind),
     };
-    // Without the flag CO, a name that does not exist gets NOERROR, because the NSEC record has it as its
-    // owner.
+    // The NSEC record has the queried name as its owner, so the name appears to exist. Only clients with the flag CO
+    // accept NXDOMAIN together with such a record. All others get NOERROR.
     if !request.compact_ok {
         resolution.code = rcode::NOERROR;
     }
-    let soa = parts[authority].set.records.first();
+    let soa = parts[authority_index].set.records.first();
     let record = soa.and_then(|soa| nsec(soa, name.as_wire(), &types));
     let mut section = Section::Authority;
     if asks_for_proof(request.kind, resolution) {
-        parts.remove(authority);
+        parts.remove(authority_index);
         section = Section::Answer;
     }
     if let Some(record) = record {
@@ -209,7 +210,7 @@ fn require_glue(cut: &[u8], parts: &mut [Part<'_>]) {
 }
 
 /// The DS records of a delegation from a signed zone, or the proof that it has none.
-fn delegation_signer(snapshot: &Snapshot, owner: Name, owner_at: usize) -> Option<Part<'_>> {
+fn ds_or_denial(snapshot: &Snapshot, owner: Name, owner_at: usize) -> Option<Part<'_>> {
     let cut = owner.as_wire();
     let zone = snapshot.zone_for(cut, kind::NS)?;
     if zone.keys().is_empty() {
@@ -233,14 +234,16 @@ fn write(
     response: &mut Response<'_>,
     worker: &mut Worker,
 ) -> bool {
-    // Byte ranges of the unsigned response, each with its offset in the new one. Compression pointers are
-    // adjusted with this list.
-    let mut moved: Vec<(Range<usize>, usize)> = vec![(0..request.question_end, 0)];
+    // Signatures shift the records that follow them. This list has byte ranges of the unsigned response, each with
+    // its offset in the signed response, so that compression pointers can be adjusted.
+    let mut moved_ranges: Vec<(Range<usize>, usize)> = vec![(0..request.question_end, 0)];
     for part in parts {
         let set = &part.set;
         let name = part.set.owner.as_wire();
-        let moved_part = moved.iter().find(|(range, _)| range.contains(&set.owner_at));
-        let owner = match moved_part {
+        let range_with_owner = moved_ranges
+            .iter()
+            .find(|(range, _)| range.contains(&set.owner_at));
+        let owner = match range_with_owner {
             Some((range, start)) => Owner::at(start + set.owner_at - range.start, name),
             None => Owner::Full(name),
         };
@@ -253,7 +256,7 @@ fn write(
         // Compression pointers may refer into this record set only if its length, and so its layout, is unchanged.
         let end = response.bytes().len();
         if let Some(start) = start.filter(|start| end - start == set.range.len()) {
-            moved.push((set.range.clone(), start));
+            moved_ranges.push((set.range.clone(), start));
         }
         if part.is_needed {
             let Some(signatures) = sign(snapshot, request, part, worker) else {
@@ -269,7 +272,7 @@ fn write(
     !response.truncated()
 }
 
-/// The RRSIG records of a part, one for each key of its zone. Returns nothing if the limit of new signatures
+/// The RRSIG records of a part, one for each key of its zone. Returns `None` if the limit of new signatures
 /// is reached.
 fn sign(snapshot: &Snapshot, request: Request, part: &Part<'_>, worker: &mut Worker) -> Option<Vec<Vec<u8>>> {
     let Some(zone) = part.signer else {

@@ -10,7 +10,7 @@ use crate::wire::kind;
 use crate::wire::name::Name;
 use crate::wire::record::record_ttl;
 
-/// The types at a name that exists, as an NSEC record lists them. The name has no records of the type `queried_kind`.
+/// The types for the NSEC record of an existing name that has no records of the type `queried_kind`.
 pub fn types_at(snapshot: &Snapshot, zone: &Zone, name: &[u8], queried_kind: u16) -> Vec<u16> {
     let is_origin = snapshot.hosts(name);
     let has_records = |kind| zone.node(name).is_some_and(|node| node.find(kind).is_some());
@@ -54,12 +54,12 @@ fn types_of(data: NameData<'_>, queried_kind: u16) -> Vec<u16> {
     types
 }
 
-/// The types of a name that does not exist.
+/// The types for the NSEC record of a name that does not exist.
 pub const NO_NAME: [u16; 3] = [kind::RRSIG, kind::NSEC, kind::NXNAME];
 
-/// An NSEC record without its owner name. Its TTL is that of the `soa` record in the same response (RFC 9077).
+/// An NSEC record without its owner name. It has the same TTL as `soa`, the SOA record of the response (RFC 9077).
 ///
-/// Returns nothing if no name follows `name`, which is possible only for names of 254 or 255 bytes.
+/// Returns `None` if no name follows `name`, which is possible only for names of 254 or 255 bytes.
 pub fn nsec(soa: &[u8], name: &[u8], types: &[u16]) -> Option<Vec<u8>> {
     let ttl = record_ttl(soa.first_chunk()?);
     let mut rdata = next_name(name)?.as_wire().to_vec();
@@ -73,11 +73,12 @@ pub fn nsec(soa: &[u8], name: &[u8], types: &[u16]) -> Option<Vec<u8>> {
 fn next_name(name: &[u8]) -> Option<Name> {
     // The next name is the first one below `name`: it has one more label, which consists of a zero byte.
     Name::joined(b"\x01\x00", name).or_else(|| {
-        // There is no space for another label, so no name is below this one. Increment the last byte of its
-        // first label.
+        // There is no space for another label, so no name can exist below `name`. The next name then differs in the
+        // last byte of the first label.
         let mut next = name.to_vec();
-        let last = next.get_mut(usize::from(*name.first()?))?;
-        *last = match *last {
+        let first_label_length = usize::from(*name.first()?);
+        let last_byte = next.get_mut(first_label_length)?;
+        *last_byte = match *last_byte {
             b'@' => b'[', // skips `A` to `Z`, because names are compared in lower case
             letter => letter.checked_add(1)?,
         };
@@ -90,15 +91,14 @@ fn bitmap(types: &[u16]) -> Vec<u8> {
     let mut sorted = types.to_vec();
     sorted.sort_unstable();
     let mut bitmap = Vec::new();
-    // The high byte of a type is the number of its block, and the low byte the number of its bit, from the
-    // left.
+    // The high byte of a type selects the block. The low byte selects the bit in the block, counted from the left.
     for block in sorted.chunk_by(|kind, next| kind >> 8 == next >> 8) {
         let mut bits = [0u8; 32];
         let mut length = 0;
         for &kind in block {
-            let low = kind as u8;
-            bits[usize::from(low / 8)] |= 0x80 >> (low % 8);
-            length = low / 8 + 1;
+            let bit_index = kind as u8;
+            bits[usize::from(bit_index / 8)] |= 0x80 >> (bit_index % 8);
+            length = bit_index / 8 + 1;
         }
         // A block is written as its number, its length, and its bytes up to the last one that is not zero.
         bitmap.extend([(block[0] >> 8) as u8, length]);

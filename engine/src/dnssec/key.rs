@@ -12,7 +12,7 @@ pub const SIGNATURE_LENGTH: usize = 64;
 /// The byte that precedes the coordinates of an uncompressed point of the curve.
 const UNCOMPRESSED: u8 = 4;
 
-/// Two numbers of 32 bytes each.
+/// An ECDSA signature: the numbers r and s, with 32 bytes each.
 pub type Signature = [u8; SIGNATURE_LENGTH];
 
 /// A key of a zone.
@@ -20,13 +20,14 @@ pub type Signature = [u8; SIGNATURE_LENGTH];
 pub struct SigningKey {
     /// The key tag (RFC 4034 appendix B).
     pub tag: u16,
-    /// The first bytes of the public key. They differ between keys, also if two keys have the same tag.
+    /// The first 16 bytes of the public key. Unlike tags, they are never the same for two keys in practice.
     pub id: u128,
     pair: EcdsaKeyPair,
 }
 
 impl SigningKey {
-    /// `public` has the two coordinates, as in the DNSKEY record. Returns an error if it does not belong to `private`.
+    /// Creates a key. `public` has the two coordinates, as in the DNSKEY record. Returns an error if `public` and
+    /// `private` are not a pair.
     pub fn new(tag: u16, private: &[u8; 32], public: &[u8; 64]) -> Result<Self, Unreadable> {
         let point = [&[UNCOMPRESSED], &public[..]].concat();
         let algorithm = &ECDSA_P256_SHA256_FIXED_SIGNING;
@@ -40,7 +41,7 @@ impl SigningKey {
         })
     }
 
-    /// Returns nothing if the operating system has no random numbers.
+    /// Signs `data`. Returns `None` if the operating system cannot provide random numbers.
     pub fn sign(&self, data: &[u8]) -> Option<Signature> {
         let signature = self.pair.sign(&SystemRandom::new(), data).ok()?;
         signature.as_ref().try_into().ok()

@@ -4,7 +4,7 @@
 //! resolve        finds the records, as for clients without DNSSEC
 //!   │
 //!   ▼
-//! complete       reads these records, adds what proves them, and writes the response again
+//! complete       reads these records, adds signatures and proofs, and writes the response again
 //!   │  record_sets  the records of the response
 //!   │  denial       NSEC records: these types do not exist
 //!   │  rrsig        the data that is signed, and RRSIG records

@@ -17,11 +17,11 @@ pub struct RecordSet<'m> {
     pub section: Section,
     /// Their owner name, in lower case.
     pub owner: Name,
-    /// The offset of this name in the message: of the name itself, not of a pointer to it.
+    /// The offset of the owner name in the message. If the name is compressed, this is the target of the pointer.
     pub owner_at: usize,
     /// The part of the message with these records; empty if they are not in the message.
     pub range: Range<usize>,
-    /// Type, class, TTL, length and data of each record; at least one.
+    /// Type, class, TTL, length and data of each record. The list is never empty.
     pub records: Vec<Cow<'m, [u8]>>,
 }
 
@@ -46,7 +46,7 @@ pub fn read(message: &[u8], counts: [u16; 3], mut at: usize) -> Vec<RecordSet<'_
                 return sets;
             };
             at = set.range.end;
-            match sets.last_mut().filter(|last| is_same(last, &set)) {
+            match sets.last_mut().filter(|last| is_same_set(last, &set)) {
                 Some(last) => {
                     last.range.end = at;
                     last.records.extend(set.records);
@@ -58,26 +58,26 @@ pub fn read(message: &[u8], counts: [u16; 3], mut at: usize) -> Vec<RecordSet<'_
     sets
 }
 
-fn is_same(first: &RecordSet<'_>, second: &RecordSet<'_>) -> bool {
+fn is_same_set(first: &RecordSet<'_>, second: &RecordSet<'_>) -> bool {
     first.section == second.section
         && first.kind() == second.kind()
         && first.owner.as_wire() == second.owner.as_wire()
 }
 
-/// A set with the record at `at`.
+/// Reads the record at the offset `at`, as a set with this one record.
 fn read_record(message: &[u8], section: Section, at: usize) -> Option<RecordSet<'_>> {
-    let start = skip(message, at).ok()?;
+    let head_at = skip(message, at).ok()?;
     let owner_at = match message.get(at)? {
         high @ POINTER.. => usize::from(high & !POINTER) << 8 | usize::from(*message.get(at + 1)?),
         _ => at,
     };
-    let end = record_end(message, start)?;
+    let end = record_end(message, head_at)?;
     let (owner, _) = Name::read(message, owner_at).ok()?;
     Some(RecordSet {
         section,
         owner,
         owner_at,
         range: at..end,
-        records: vec![message.get(start..end)?.into()],
+        records: vec![message.get(head_at..end)?.into()],
     })
 }

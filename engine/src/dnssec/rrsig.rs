@@ -15,8 +15,8 @@ const TAG_AT: usize = 16;
 
 const HOUR: u32 = 3600;
 const DAY: u32 = 24 * HOUR;
-/// Signatures are valid for 7 to 8 days from now, so that caches can keep records as long as their TTL says. They begin
-/// an hour or more before now, for clients whose clock is slow.
+/// A signature expires this long after the start of the day on which it is made, which is in 7 to 8 days. So caches can
+/// keep records as long as their TTL says. It is valid from an hour before that day, for clients whose clock is slow.
 const VALIDITY: u32 = 8 * DAY;
 
 /// The data that is signed: an RRSIG record without its signature, and the record set.
@@ -35,15 +35,15 @@ impl SignedData {
         let (head, _) = records.first()?.split_first_chunk::<RECORD_HEAD_LENGTH>()?;
         let [kind_high, kind_low, _, _, ttl @ .., _, _] = *head;
         let kind = u16::from_be_bytes([kind_high, kind_low]);
-        // The day begins at a different time for each name, so that not all signatures expire at the same
-        // time.
+        // All signatures of one day are made from the same data, so they can be cached. The day begins at a different
+        // time for each name, so that they do not all have to be renewed at once.
         let shift_of_name = NameHash::of(owner).bucket() as u32 % DAY;
         let time_of_day = now.wrapping_add(shift_of_name) % DAY;
         let start_of_day = now.wrapping_sub(time_of_day);
         let expiration = start_of_day.wrapping_add(VALIDITY);
         let inception = start_of_day.wrapping_sub(HOUR);
         let mut bytes = Vec::with_capacity(512);
-        bytes.extend([kind_high, kind_low, ALGORITHM, labels(owner)]);
+        bytes.extend([kind_high, kind_low, ALGORITHM, label_count(owner)]);
         bytes.extend(ttl);
         bytes.extend(expiration.to_be_bytes());
         bytes.extend(inception.to_be_bytes());
@@ -92,7 +92,7 @@ pub fn record_length(signer: &[u8]) -> usize {
 }
 
 /// The number of labels, without the root and the asterisk of a wildcard.
-fn labels(name: &[u8]) -> u8 {
+fn label_count(name: &[u8]) -> u8 {
     let without_root = self_and_ancestors(name).count() as u8 - 1;
     if name.starts_with(b"\x01*") {
         without_root - 1
@@ -101,10 +101,10 @@ fn labels(name: &[u8]) -> u8 {
     }
 }
 
-/// The data with its names in lower case, for the types of RFC 4034 section 6.2.
+/// The data of a record in canonical form: in the types of RFC 4034 section 6.2, domain names become lower case.
 fn canonical(kind: u16, rdata: &[u8]) -> Cow<'_, [u8]> {
     // The part of the data that consists of names.
-    let names = match kind {
+    let name_range = match kind {
         // NS, MD, MF, CNAME, MB, MG, MR, PTR, MINFO, RP, DNAME
         2..=5 | 7..=9 | 12 | 14 | 17 | 39 => 0..rdata.len(),
         // SOA: five numbers follow the two names.
@@ -117,12 +117,12 @@ fn canonical(kind: u16, rdata: &[u8]) -> Cow<'_, [u8]> {
         35 => after_strings(rdata, 4, 3)..rdata.len(),
         _ => 0..0,
     };
-    match rdata.get(names.clone()) {
+    match rdata.get(name_range.clone()) {
         Some(bytes) if bytes.iter().any(u8::is_ascii_uppercase) => {
-            let mut changed = rdata.to_vec();
-            // The length bytes of labels are at most 63, so they are no letters and stay unchanged.
-            changed[names].make_ascii_lowercase();
-            changed.into()
+            let mut lower_case = rdata.to_vec();
+            // The length bytes of labels are at most 63, so they are not letters and stay unchanged.
+            lower_case[name_range].make_ascii_lowercase();
+            lower_case.into()
         }
         _ => rdata.into(),
     }
@@ -174,7 +174,7 @@ mod tests {
             (b"\x01*\x01b\x00", 1),
             (b"\x02*a\x00", 1),
         ] {
-            assert_eq!(labels(name), count, "{name:?}");
+            assert_eq!(label_count(name), count, "{name:?}");
         }
     }
 

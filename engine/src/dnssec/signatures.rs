@@ -1,9 +1,9 @@
-//! Remembers signatures: making one takes a hundred times as long as finding one.
+//! A cache of signatures: computing a signature takes a hundred times as long as looking it up.
 //!
 //! Clients can invent any number of names that do not exist or that a wildcard matches, and each needs a signature of
 //! its own. So these names have a separate cache, and each thread makes only a limited number of their signatures per
-//! second. Above the limit, responses over UDP are truncated. Real clients then ask again over TCP, and forged addresses
-//! cost little.
+//! second. Above the limit, responses over UDP are truncated. Real clients then ask again over TCP, while a flood from
+//! forged addresses costs little time.
 
 use std::collections::hash_map::RandomState;
 use std::hash::BuildHasher;
@@ -12,14 +12,14 @@ use siphasher::sip128::SipHasher24;
 
 use crate::dnssec::key::{Signature, SigningKey, SIGNATURE_LENGTH};
 
-/// The number of signatures in each cache, a power of two. Each takes 80 bytes.
+/// The number of signatures in each cache, a power of two. A signature and its hash take 80 bytes.
 const CACHE_SIZE: usize = 65_536;
 /// The number of cache slots in which a given signature can be stored.
 const SLOTS_PER_SET: usize = 4;
-/// New signatures for invented names per second.
+/// How many signatures a thread computes per second for invented names in queries over UDP.
 const MAX_INVENTED_PER_SECOND: u32 = 4000;
 
-/// What a signature is for.
+/// The kind of name that a signature is for. It decides which cache is used, and whether the limit applies.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Purpose {
     /// A name in the zone.
@@ -46,11 +46,11 @@ pub struct Signatures {
 impl Default for Signatures {
     fn default() -> Self {
         // The standard library seeds its hashers from the operating system.
-        let [first, second] = [0u8; 2].map(|zero| RandomState::new().hash_one(zero));
+        let [first_key, second_key] = [0u8; 2].map(|zero| RandomState::new().hash_one(zero));
         Self {
             known: Cache::new(CACHE_SIZE),
             invented: Cache::new(CACHE_SIZE),
-            hasher: SipHasher24::new_with_keys(first, second),
+            hasher: SipHasher24::new_with_keys(first_key, second_key),
             counted_second: 0,
             invented_count: 0,
         }
@@ -58,8 +58,8 @@ impl Default for Signatures {
 }
 
 impl Signatures {
-    /// The signature of `data` with this key. `now` is in seconds since 1970. Returns nothing if too many were made for
-    /// invented names.
+    /// The signature of `data` with this key, from the cache or newly computed. `now` is in seconds since 1970.
+    /// Returns `None` if this second's limit for invented names is reached.
     pub fn find(&mut self, key: &SigningKey, data: &[u8], purpose: Purpose, now: u32) -> Option<Signature> {
         let hash = self.hasher.hash(data).as_u128() ^ key.id;
         let cache = match purpose {
@@ -111,7 +111,7 @@ impl Cache {
     fn get(&self, hash: u128) -> Option<&Signature> {
         let first = self.first_slot(hash);
         let slots = self.hashes.get(first..first + SLOTS_PER_SET)?;
-        let slot = slots.iter().position(|&known| known == hash)?;
+        let slot = slots.iter().position(|&stored_hash| stored_hash == hash)?;
         self.signatures.get(first + slot)
     }
 
@@ -121,7 +121,7 @@ impl Cache {
             self.signatures = vec![[0; SIGNATURE_LENGTH]; self.size];
         }
         let first = self.first_slot(hash);
-        // The last of these slots has the oldest signature.
+        // The slots are ordered by age. All signatures move back by one, and the new one replaces the oldest.
         self.hashes[first..first + SLOTS_PER_SET].rotate_right(1);
         self.signatures[first..first + SLOTS_PER_SET].rotate_right(1);
         self.hashes[first] = hash;

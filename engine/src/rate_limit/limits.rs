@@ -5,19 +5,19 @@ use std::time::Duration;
 
 use crate::network::Prefix;
 
-/// Limits for one network, a /24 or /56. By default connections are limited, and responses are not.
+/// Response rate limits and TCP connection limits. A network is a /24 or /56. By default only connections are limited.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Limits {
-    /// Identical responses per second over UDP; 0: unlimited.
+    /// Identical responses per second to one network over UDP; 0 means unlimited.
     pub identical: u32,
-    /// All responses per second over UDP; 0: unlimited.
+    /// Responses of any kind per second to one network over UDP; 0 means unlimited.
     pub all: u32,
     /// Above a limit, one response in `slip` is truncated instead of dropped, so that the client retries over
-    /// TCP; 0: all are dropped.
+    /// TCP. With 0, all responses above the limit are dropped.
     pub slip: u32,
-    /// TCP connections, over all networks.
+    /// The maximum number of TCP connections from all networks together.
     pub connections: u32,
-    /// TCP connections per network.
+    /// The maximum number of TCP connections from one network.
     pub connections_per_network: u32,
     /// The timeout for receiving a whole query over TCP.
     pub query_timeout: Duration,
@@ -41,7 +41,7 @@ impl Default for Limits {
 
 impl Limits {
     /// Whether any responses are limited.
-    pub fn limit_responses(&self) -> bool {
+    pub fn has_rate_limit(&self) -> bool {
         self.identical > 0 || self.all > 0
     }
 

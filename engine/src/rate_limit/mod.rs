@@ -1,5 +1,5 @@
-//! Response rate limiting: nobody can use the server to flood a victim by sending queries with a forged source
-//! address.
+//! Response rate limiting. It keeps an attacker from flooding a victim with our responses, by sending queries with the
+//! victim's address as their source.
 //!
 //! Each response takes a token from two buckets of the client's network: one for identical responses, as in
 //! BIND, NSD and Knot DNS, and one for all responses.
@@ -32,8 +32,8 @@ const LOWER_CASE: u64 = 0x2020_2020_2020_2020;
 pub enum Action {
     /// Send it.
     Send,
-    /// Send an empty, truncated response instead: a real client retries over TCP, and the owner of a forged address
-    /// gets little data.
+    /// Send an empty, truncated response instead. A real client retries over TCP, while the victim of a forged address
+    /// gets only a few bytes.
     Slip,
     /// Send nothing.
     Drop,
@@ -51,7 +51,7 @@ impl Action {
     }
 }
 
-/// Responses of different classes are never identical.
+/// The kind of a response. It is part of a bucket's key, so responses of different classes never count as identical.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[repr(u8)]
 enum Class {
@@ -63,8 +63,9 @@ enum Class {
     Absent,
     /// Other name servers are responsible for the name.
     Referral,
+    /// Any response code but NOERROR and NXDOMAIN.
     Error,
-    /// Stands for responses of all classes.
+    /// The key of the bucket that counts all responses to a network.
     Any,
 }
 
@@ -92,6 +93,7 @@ pub struct Limiter {
     /// A random seed, so that nobody can predict which networks share a bucket.
     keys: RandomState,
     buckets: TokenBuckets,
+    /// The time of the first batch with rate limits.
     epoch: Option<Instant>,
     /// Nanoseconds since `epoch`.
     now: u64,
@@ -107,7 +109,7 @@ impl Limiter {
     /// `clock` must be monotonic. It is read only if responses are limited.
     #[inline(always)]
     pub fn begin_batch(&mut self, limits: &Limits, clock: impl FnOnce() -> Instant) -> bool {
-        if !limits.limit_responses() {
+        if !limits.has_rate_limit() {
             self.buckets.free();
             return false;
         }
@@ -142,7 +144,7 @@ impl Limiter {
         }
     }
 
-    /// Takes a token from the bucket for responses that are identical to this one; see `take`.
+    /// Takes a token from the bucket for responses that are identical to `response`. The result is as for `take`.
     fn take_identical(&mut self, network: Network, outcome: Outcome, response: &[u8]) -> Option<u32> {
         if self.identical_cost == 0 {
             return None;
@@ -152,7 +154,8 @@ impl Limiter {
         self.take(self.identical_cost, network, class, name)
     }
 
-    /// Takes a token. Returns nothing if a token was left, or else the number of responses above the limit so far.
+    /// Takes a token from a bucket. Returns `None` if the response is within the limit. Otherwise returns how many
+    /// responses have exceeded the limit so far.
     fn take(&mut self, cost: u64, network: Network, class: Class, name: &[u8]) -> Option<u32> {
         if cost == 0 {
             return None;
@@ -176,7 +179,8 @@ impl Limiter {
     }
 }
 
-/// The name that a response counts for. Errors count without a name, because they can be provoked for any name.
+/// The name in the key of a response's bucket. For errors it is empty, so that they all share one bucket: an attacker
+/// can provoke an error for any name.
 fn counted_name(class: Class, outcome: Outcome, response: &[u8]) -> &[u8] {
     if class == Class::Error {
         return &[];

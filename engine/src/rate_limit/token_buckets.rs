@@ -21,7 +21,7 @@ struct TokenBucket {
     refused: u32,
 }
 
-/// Buckets with the same first part of the hash: one cache line.
+/// The buckets whose hashes have the same lowest bits. They fill one cache line.
 #[derive(Debug, Clone, Copy, Default)]
 #[repr(align(64))]
 struct Set([TokenBucket; BUCKETS_PER_SET]);
@@ -51,10 +51,10 @@ impl TokenBuckets {
         }
     }
 
-    /// Takes one token, which costs `cost` nanoseconds, at the time `now`. Returns nothing on success. If the
+    /// Takes one token, which costs `cost` nanoseconds, at the time `now`. Returns `None` on success. If the
     /// bucket is empty, returns how many tokens it has refused so far.
     ///
-    /// 14 bits of `hash` select a set, and 32 others are compared within the set.
+    /// The lowest 14 bits of `hash` select a set. The highest 32 bits are the tag of the bucket within that set.
     pub fn take(&mut self, hash: u64, cost: u64, now: u64) -> Option<u32> {
         let set = self.0.get_mut(hash as usize % SET_COUNT)?;
         let bucket = set.bucket((hash >> 32) as u32);
@@ -69,8 +69,8 @@ impl TokenBuckets {
 }
 
 impl Set {
-    /// The bucket with this tag. If there is none, a new bucket replaces the fullest one, which loses the
-    /// least state.
+    /// The bucket with this tag. If there is none, a new bucket replaces the one with the most tokens left. A new
+    /// bucket is full, so that choice forgets the fewest responses.
     fn bucket(&mut self, tag: u32) -> &mut TokenBucket {
         if let Some(index) = self.0.iter().position(|bucket| bucket.tag == tag) {
             return &mut self.0[index];

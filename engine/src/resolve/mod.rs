@@ -29,24 +29,28 @@ use crate::worker::Worker;
 /// The longest CNAME chain that is followed within our zones.
 const MAX_CHAIN_LENGTH: usize = 16;
 
-/// What the header, the OPT record and the counters need to know.
+/// The result of `resolve` besides the records: what the header, the OPT record and the counters need.
 #[derive(Debug, Clone, Copy)]
 pub struct Resolution {
     /// The response code of the last name in the chain (RFC 6604).
     pub code: u8,
-    /// The first name is in one of our zones.
+    /// The response gets the flag AA: the name of the question is answered from one of our zones.
     pub authoritative: bool,
     /// The prefix length for which the whole response is valid.
     pub scope: u8,
     /// Some of the records are steered.
     pub steered: bool,
-    /// The offset of the name that rate limits count. Names with the same answer count as one, so that a
-    /// flood of invented names is limited. They count as the name above their wildcard, as their delegation
-    /// or DNAME, or, for a negative answer, as the origin of the zone.
+    /// The offset in the message of the name that rate limits count the response under. Names with the same answer
+    /// count as one, so that a flood of invented names is limited too:
+    ///
+    /// - names that match a wildcard count as the name above the wildcard
+    /// - names below a delegation or a DNAME count as the owner of that record
+    /// - names with a negative answer count as the origin of the zone
     pub counts_as: u16,
-    /// The first name cannot be an invented one: it exists without a wildcard, and is not below a delegation or DNAME.
+    /// The name of the question exists without a wildcard, and is not below a delegation or DNAME. So it cannot be one
+    /// of the random names of a flood.
     pub is_listed: bool,
-    /// Some of the names are in a signed zone.
+    /// At least one name in the CNAME chain is in a zone with DNSSEC keys.
     pub signed: bool,
     /// The offset of the name for which a negative answer was given.
     pub denied_at: Option<u16>,
@@ -97,12 +101,13 @@ impl<'n> Step<'_, 'n> {
         Owner::at(self.at, self.name.as_wire())
     }
 
-    /// This name or an ancestor of it as an owner name. An ancestor is a suffix, so it is in the message too.
+    /// The owner for records of `ancestor`, which is this step's name or a name above it. An ancestor is a suffix of
+    /// the name, so a compression pointer can refer to it.
     fn owner_above<'a>(&self, ancestor: &'a [u8]) -> Owner<'a> {
         Owner::at(self.offset_of(ancestor.len()), ancestor)
     }
 
-    /// The offset of the ancestor with this length in the message.
+    /// The offset in the message of the ancestor that is `ancestor_length` bytes long.
     fn offset_of(&self, ancestor_length: usize) -> usize {
         self.at + self.name.as_wire().len() - ancestor_length
     }
@@ -113,7 +118,7 @@ impl<'n> Step<'_, 'n> {
     }
 }
 
-/// The offset of a CNAME's target in the message; nothing at the end of the chain.
+/// Where a CNAME chain continues: the offset of the CNAME's target in the message, or `None` at the end of the chain.
 type NextName = Option<usize>;
 
 /// The state while a question is resolved, from name to name along a CNAME chain.
@@ -123,7 +128,7 @@ struct Walk<'w, 'r> {
     client: ClientAddress,
     response: &'w mut Response<'r>,
     worker: &'w mut Worker,
-    /// DNAME records in the answer section: each is included once.
+    /// The DNAME records that are already in the answer section, so that none is added twice.
     dnames: Vec<&'w Records>,
     resolution: Resolution,
 }
@@ -131,11 +136,11 @@ struct Walk<'w, 'r> {
 impl<'w> Walk<'w, '_> {
     /// Follows CNAMEs until there is an answer, the target is in no zone of ours, or a name is repeated.
     #[inline(always)]
-    fn follow(&mut self, first: &Name) {
+    fn follow(&mut self, question_name: &Name) {
         let mut targets: Vec<Name> = Vec::new();
         let mut at = QUESTION_AT;
         for _ in 0..MAX_CHAIN_LENGTH {
-            let name = targets.last().unwrap_or(first);
+            let name = targets.last().unwrap_or(question_name);
             let Some(zone) = self.snapshot.zone_for(name.as_wire(), self.kind) else {
                 break;
             };
@@ -147,13 +152,13 @@ impl<'w> Walk<'w, '_> {
                 return;
             };
             let equals_target = |name: &Name| name.as_wire() == target.as_wire();
-            if equals_target(first) || targets.iter().any(equals_target) {
+            if equals_target(question_name) || targets.iter().any(equals_target) {
                 return;
             }
             targets.push(target);
             at = target_at;
         }
-        // Not even the name of the question is in a zone of ours.
+        // If no CNAME was followed, the loop ended because the name of the question is in none of our zones.
         if targets.is_empty() {
             self.resolution.code = rcode::REFUSED;
             self.resolution.authoritative = false;
@@ -165,11 +170,11 @@ impl<'w> Walk<'w, '_> {
     fn step(&mut self, step: &Step<'w, '_>) -> NextName {
         let name = step.name.as_wire();
         // DS records belong to the parent zone, so a zone cut at the name itself does not apply to them.
-        let cut_from = match self.kind {
+        let lowest_possible_cut = match self.kind {
             kind::DS => parent(name).unwrap_or(name),
             _ => name,
         };
-        if let Some((cut, servers)) = step.zone.cut_above(cut_from) {
+        if let Some((cut, servers)) = step.zone.cut_above(lowest_possible_cut) {
             self.refer(step, cut, servers);
             return None;
         }
@@ -208,14 +213,15 @@ impl<'w> Walk<'w, '_> {
         self.deny(step);
     }
 
-    /// Counts the query under the ancestor with this length. Only the name of the question counts, not CNAME targets.
+    /// Makes rate limits count the query under the ancestor with this length. Does nothing for the target of a CNAME.
     fn count_as(&mut self, step: &Step<'w, '_>, ancestor_length: usize) {
         if step.is_question() {
             self.resolution.counts_as = step.offset_of(ancestor_length) as u16;
         }
     }
 
-    /// Marks a name that the zone does not list, and counts the query under the ancestor with this length.
+    /// Like `count_as`, and also notes that the name of the question may be invented, because the zone does
+    /// not list it.
     fn count_unlisted_as(&mut self, step: &Step<'w, '_>, ancestor_length: usize) {
         if step.is_question() {
             self.resolution.is_listed = false;
@@ -236,10 +242,8 @@ impl<'w> Walk<'w, '_> {
             if let Some(records) = node.find(kind) {
                 return self.answer_fixed(step, kind, records);
             }
-            if let Some(cname) = node
-                .find(kind::CNAME)
-                .filter(|_| !kind::coexists_with_cname(kind))
-            {
+            let cname = node.find(kind::CNAME);
+            if let Some(cname) = cname.filter(|_| !kind::coexists_with_cname(kind)) {
                 return self.answer_fixed(step, kind::CNAME, cname);
             }
         }
@@ -288,7 +292,8 @@ impl<'w> Walk<'w, '_> {
         self.target(step, kind, start)
     }
 
-    /// The offset of the target, if the record at `start` is a CNAME and the query did not ask for the CNAME itself.
+    /// Where the chain continues after a record of type `kind` was written at the offset `start`. It continues only
+    /// after a CNAME, and only if the query is not of type CNAME or ANY.
     fn target(&self, step: &Step<'w, '_>, kind: u16, start: Option<usize>) -> NextName {
         let is_followed = kind == kind::CNAME && self.kind != kind::CNAME && self.kind != kind::ANY;
         if !is_followed {
@@ -303,7 +308,8 @@ impl<'w> Walk<'w, '_> {
         self.deny_with(step, step.zone.soa_for_negatives().iter());
     }
 
-    /// Gives a negative answer that may be cached for at most `ttl` seconds, because records can return at any time.
+    /// Gives a negative answer that may be cached for at most `ttl` seconds, because the name has records again as soon
+    /// as an address is available.
     fn deny_briefly(&mut self, step: &Step<'w, '_>, ttl: u32) {
         let soa: Vec<Vec<u8>> = step.zone.soa_for_negatives().with_max_ttl(ttl).collect();
         self.deny_with(step, soa.iter().map(Vec::as_slice));

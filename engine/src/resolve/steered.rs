@@ -10,9 +10,11 @@ use crate::wire::response::Section;
 use crate::wire::{kind, rcode};
 
 impl<'w> Walk<'w, '_> {
-    /// Answers with the records that are selected for this client. Returns `None` if there are none: then the
-    /// name is treated as not steered. `Some(None)` means that the query is answered, with no CNAME to
-    /// follow.
+    /// Answers with the records that are selected for this client. Returns:
+    ///
+    /// - `None` if there are no such records; the caller then treats the name as not steered
+    /// - `Some(None)` if the answer is complete
+    /// - `Some(Some(offset))` if the answer is a CNAME whose target has to be followed
     #[inline(always)]
     pub(super) fn answer_steered(&mut self, step: &Step<'w, '_>, steered: &Steered) -> Option<NextName> {
         let matched = steered.find_for_client(self.client);
@@ -60,7 +62,8 @@ impl<'w> Walk<'w, '_> {
         Some(self.target(step, kind, start))
     }
 
-    /// A steered CNAME answers queries of every type, like any CNAME, and hides the zone's own records of that name.
+    /// Answers with the name's steered CNAME, if it has one. Like any CNAME, it answers queries of every type, and
+    /// hides the zone's own records of that name.
     pub(super) fn answer_alias(&mut self, step: &Step<'w, '_>, data: NameData<'w>) -> Option<NextName> {
         let alias = data.steered?.find(kind::CNAME)?;
         if !self.may_answer_with_cname(step, data) {
@@ -69,11 +72,12 @@ impl<'w> Walk<'w, '_> {
         self.answer_steered(step, alias)
     }
 
-    /// Answers with the CNAME that this client gets in place of addresses. A name is an alias for all types or for none
-    /// (RFC 1034 section 3.6.2): with NODATA, the result at a resolver would depend on which type was queried first.
+    /// Answers a query of another type, such as MX, with the CNAME that this client gets in place of addresses. A name
+    /// is an alias for all types or for none (RFC 1034 section 3.6.2). If MX got NODATA while A got a CNAME, the result
+    /// at a resolver would depend on which type was queried first.
     ///
-    /// An answer that is a CNAME for only a share of the queries does not count. Resolvers would cache the CNAME from
-    /// queries of other types too, and so change the shares.
+    /// This does not apply if only a share of the client's address queries get a CNAME. Resolvers would cache the CNAME
+    /// from queries of other types too, and so increase that share.
     pub(super) fn answer_alias_of_addresses(
         &mut self,
         step: &Step<'w, '_>,
@@ -99,7 +103,8 @@ impl<'w> Walk<'w, '_> {
         !is_cut && !self.snapshot.hosts(step.name.as_wire()) && !kind::coexists_with_cname(self.kind)
     }
 
-    /// Whether this client gets NODATA for the type of `steered`. A response that depends on it has the same scope.
+    /// Whether this client gets NODATA for the type of `steered`. The response depends on the result, so this also
+    /// narrows its scope to the clients with the same answer.
     pub(super) fn is_denied(&mut self, steered: &Steered) -> bool {
         let matched = steered.find_for_client(self.client);
         self.resolution.scope = self.resolution.scope.max(matched.scope);

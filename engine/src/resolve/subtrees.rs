@@ -29,10 +29,10 @@ impl<'w> Walk<'w, '_> {
         }
     }
 
-    /// Every name below a DNAME is a CNAME, which is synthesized for the query (RFC 6672 section 3).
+    /// Answers a name below a DNAME: with the DNAME, and with a CNAME that is made from it (RFC 6672 section 3).
     pub(super) fn redirect(&mut self, step: &Step<'w, '_>, owner: &[u8], dname: &'w Records) -> NextName {
         self.count_unlisted_as(step, owner.len());
-        if !self.dnames.iter().any(|known| std::ptr::eq(*known, dname)) {
+        if !self.dnames.iter().any(|added| std::ptr::eq(*added, dname)) {
             self.dnames.push(dname);
             self.response
                 .require(Section::Answer, step.owner_above(owner), dname.iter())?;

@@ -48,11 +48,12 @@ pub trait Sender {
     /// The source address.
     fn address(&self) -> IpAddr;
 
-    /// The path for a response that is sent later; nothing if there is no socket for it.
+    /// The path on which a response can be sent after the batch is gone; `None` if no socket can send it.
     fn return_path(&self) -> Option<ReturnPath>;
 }
 
-/// Answers all queries of a batch. With an `overload`, the responses that floods cause are dropped.
+/// Answers all queries of a batch. If `overload` is set, responses that are typical of floods are dropped; see
+/// `Outcome::is_expendable`. `response` is a buffer for the slow path.
 pub fn answer_batch(
     batch: &mut impl Datagrams,
     overload: Option<Overload>,
@@ -72,8 +73,8 @@ pub fn answer_batch(
         let result = catch_unwind(AssertUnwindSafe(|| {
             answer_next_group(&mut started_count, batch, &responder, context, worker, response);
         }));
-        // After an internal error the query that caused it gets no response. If the error occurred while a group was
-        // looked up, the first query of the group gets none. The other queries are answered.
+        // After a panic, the query that caused it gets no response, and the loop continues with the next query. A panic
+        // during the lookup of a whole group cannot be traced to one query, so the first query of the group is skipped.
         if result.is_err() {
             started_count = started_count.max(first + 1);
             batch.discard(started_count - 1);

@@ -12,7 +12,7 @@ use crate::serve::syscalls::{bound, duplicate, listen, local_port, set_receive_b
 const LISTEN_BACKLOG: libc::c_int = 1024;
 /// The space for queries that wait while a thread is busy. Further queries are lost.
 const RECEIVE_BUFFER_BYTES: libc::c_int = 4 << 20;
-/// With port 0, a port that is free for TCP may be in use for UDP. This is how often another one is tried.
+/// With port 0 the kernel assigns a free TCP port, which may be in use for UDP. At most this many ports are tried.
 const MAX_BIND_ATTEMPTS: usize = 16;
 
 /// The sockets of one address.
@@ -21,7 +21,7 @@ pub struct Bound {
     pub address: SocketAddr,
     /// One socket for each thread.
     pub udp: Vec<Arc<OwnedFd>>,
-    /// The kernel's count of losses at each UDP socket, from the moment when this process got the socket.
+    /// For each UDP socket, the datagrams that the kernel has dropped since this process got the socket.
     pub overflows: Vec<Overflow>,
     /// The listening socket.
     pub tcp: TcpListener,
@@ -59,7 +59,8 @@ impl Bound {
         }
     }
 
-    /// Duplicates the descriptors, so that the caller can close its own.
+    /// Takes over the sockets of another process. The descriptors are duplicated, so the caller can close the
+    /// originals.
     pub fn adopt(descriptors: &Descriptors) -> io::Result<Self> {
         let udp = descriptors.udp.iter().map(|&raw| duplicate(raw));
         let udp = udp.collect::<Result<_, _>>()?;
@@ -146,8 +147,8 @@ fn bind_tcp(address: SocketAddr) -> io::Result<OwnedFd> {
 }
 
 fn bind_udp(address: SocketAddr, threads: usize) -> io::Result<Vec<OwnedFd>> {
-    // Several processes can share a port if all of them set SO_REUSEPORT. Binding once without it fails if
-    // another process has the port.
+    // Several processes can share a port if all of them set SO_REUSEPORT, so the sockets below would not notice another
+    // server. A trial socket without that option does: it cannot be bound if any other socket has the port.
     drop(bound(address, libc::SOCK_DGRAM, &[])?);
     let shared_socket = || {
         let socket = bound(address, libc::SOCK_DGRAM, &[libc::SO_REUSEPORT])?;

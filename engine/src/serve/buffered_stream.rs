@@ -9,7 +9,7 @@ pub const READ_SIZE: usize = 4096;
 
 /// A non-blocking stream with its unprocessed input and unsent output.
 pub struct BufferedStream<S> {
-    /// Where the bytes come from and go to.
+    /// The connection to the client.
     pub socket: S,
     /// Bytes that were received, but not answered.
     pub input: Vec<u8>,
@@ -32,8 +32,8 @@ impl<S: Read + Write> BufferedStream<S> {
         let old_length = self.input.len();
         self.input.resize(old_length + READ_SIZE, 0);
         let result = self.socket.read(&mut self.input[old_length..]);
-        let received = *result.as_ref().unwrap_or(&0);
-        self.input.truncate(old_length + received);
+        let received_length = *result.as_ref().unwrap_or(&0);
+        self.input.truncate(old_length + received_length);
         match result {
             Ok(count) => Ok(count == 0),
             Err(error) if would_block(&error) => Ok(false),
@@ -71,7 +71,7 @@ impl<S: Read + Write> BufferedStream<S> {
     }
 }
 
-/// Whether the call only has to be repeated later.
+/// Whether the error only means that the call has to be repeated later.
 pub fn would_block(error: &io::Error) -> bool {
     matches!(error.kind(), ErrorKind::WouldBlock | ErrorKind::Interrupted)
 }

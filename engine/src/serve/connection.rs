@@ -32,8 +32,8 @@ pub struct Connection<S = TcpStream> {
     /// Nothing more is received. The connection is closed when all output was sent.
     closing: bool,
     /// The next message is for Python.
-    has_request: bool,
-    /// What epoll waits for now.
+    next_is_for_python: bool,
+    /// The events that epoll currently reports for this connection.
     interest: Interest,
 }
 
@@ -43,11 +43,11 @@ pub struct Progress {
     /// What to wait for next.
     pub interest: Interest,
     /// A whole query was received, or all output was sent.
-    pub progressed: bool,
+    pub completed_query_or_write: bool,
     /// Part of a query has been received.
     pub partial_query: bool,
     /// All responses were sent, and the next message is for Python.
-    pub has_request: bool,
+    pub next_is_for_python: bool,
     /// The address of the client, if a PROXY header has just named it.
     pub new_client: Option<IpAddr>,
 }
@@ -55,9 +55,9 @@ pub struct Progress {
 impl Progress {
     const AWAITING_HEADER: Self = Self {
         interest: Interest::READ,
-        progressed: false,
+        completed_query_or_write: false,
         partial_query: false,
-        has_request: false,
+        next_is_for_python: false,
         new_client: None,
     };
 }
@@ -73,7 +73,7 @@ impl<S: Read + Write> Connection<S> {
             },
             awaits_header: false,
             closing: false,
-            has_request: false,
+            next_is_for_python: false,
             interest: Interest::READ,
         }
     }
@@ -86,8 +86,8 @@ impl<S: Read + Write> Connection<S> {
         }
     }
 
-    /// Receives, answers and sends as much as possible without blocking. Returns an error if the connection is to be
-    /// closed. `scratch` is a buffer for responses, which all connections share.
+    /// Receives, answers and sends as much as possible without blocking. An error, even the normal end of the stream,
+    /// tells the caller to close the connection. `scratch` is a buffer for responses, which all connections share.
     pub fn advance(
         &mut self,
         context: &ServeContext,
@@ -110,17 +110,17 @@ impl<S: Read + Write> Connection<S> {
         loop {
             has_answered |= self.answer_all(context, worker, scratch)?;
             has_sent_all |= self.stream.send()?;
-            // After sending, there is space again for queries that were received earlier.
+            // Sending makes room for more responses, so the loop repeats as long as received queries can be answered.
             if !self.stream.output.is_empty()
-                || self.has_request
+                || self.next_is_for_python
                 || first_message(&self.stream.input).is_none()
             {
                 break;
             }
         }
         self.stream.free_memory();
-        let has_request = self.has_request && self.stream.output.is_empty();
-        if self.closing && self.stream.output.is_empty() && !has_request {
+        let next_is_for_python = self.next_is_for_python && self.stream.output.is_empty();
+        if self.closing && self.stream.output.is_empty() && !next_is_for_python {
             return Err(ErrorKind::UnexpectedEof.into());
         }
         Ok(Progress {
@@ -128,14 +128,15 @@ impl<S: Read + Write> Connection<S> {
                 read: self.may_read(),
                 write: !self.stream.output.is_empty(),
             },
-            progressed: has_answered || has_sent_all,
+            completed_query_or_write: has_answered || has_sent_all,
             partial_query: !self.stream.input.is_empty(),
-            has_request,
+            next_is_for_python,
             new_client,
         })
     }
 
-    /// Removes the PROXY header from the input, and returns the address of its client; nothing while it is incomplete.
+    /// Removes the PROXY header from the input, and returns the address of the client that it names. Returns `None`
+    /// while the header is incomplete.
     fn remove_header(&mut self, context: &ServeContext) -> io::Result<Option<IpAddr>> {
         let proxy = self.client.address;
         match Header::read(&self.stream.input) {
@@ -155,18 +156,19 @@ impl<S: Read + Write> Connection<S> {
         }
     }
 
-    /// Nothing more is received while a whole query waits: otherwise a client that does not read its responses could
-    /// exhaust the memory.
+    /// Whether more bytes may be received. They may not while a whole query waits for its answer: otherwise a client
+    /// that does not read its responses could exhaust the memory.
     fn may_read(&self) -> bool {
         !self.closing
-            && !self.has_request
+            && !self.next_is_for_python
             && self.stream.has_room()
             && first_message(&self.stream.input).is_none()
     }
 
-    /// Answers all whole queries up to a request for Python, as long as there is space for responses. Returns
-    /// whether any message was processed. Each message is preceded by its length in two bytes (RFC 1035
-    /// section 4.2.2).
+    /// Answers the complete queries in the input. Stops at a message for Python, or when the output is full. Returns
+    /// whether any message was processed.
+    ///
+    /// Each message is preceded by its length in two bytes (RFC 1035 section 4.2.2).
     fn answer_all(
         &mut self,
         context: &ServeContext,
@@ -190,15 +192,15 @@ impl<S: Read + Write> Connection<S> {
                     self.stream.output.extend(length.to_be_bytes());
                     self.stream.output.extend_from_slice(scratch);
                 }
-                // Only a broken or hostile client sends a message that must not be answered. The rest is ignored and
-                // the connection is closed.
+                // Only a broken or hostile client sends a message that must not be answered. The remaining input is
+                // discarded, and the connection is closed.
                 Disposition::Discard => {
                     self.closing = true;
                     processed_bytes = self.stream.input.len();
                     break;
                 }
                 Disposition::PythonAnswers | Disposition::PythonSigns => {
-                    self.has_request = true;
+                    self.next_is_for_python = true;
                     break;
                 }
             }
@@ -210,13 +212,14 @@ impl<S: Read + Write> Connection<S> {
         Ok(processed_bytes > 0)
     }
 
-    /// Only requests for Python may be longer than queries: an UPDATE can have many records. The connection is closed
-    /// as soon as it is known that the message is not such a request.
+    /// Handles a message that is longer than `MAX_QUERY_LENGTH`. Only requests for Python may be that long, because an
+    /// UPDATE can have many records. The connection is closed as soon as the message turns out to be something else.
     fn examine_long_message(&mut self, requests: RequestKinds) {
+        // The first two bytes are the length of the message.
         let partial_message = &self.stream.input[2..];
-        self.has_request = requests.include(partial_message, self.client.transport);
+        self.next_is_for_python = requests.include(partial_message, self.client.transport);
         let is_undecided = requests.any() && partial_message.len() < QUESTION_AT;
-        if !(self.has_request || is_undecided) {
+        if !(self.next_is_for_python || is_undecided) {
             self.closing = true;
             self.stream.input.clear();
         }
@@ -233,7 +236,7 @@ impl Connection {
         }
     }
 
-    /// Changes what epoll waits for.
+    /// Makes epoll report these events for the connection, under the event number `number`.
     pub fn wait_for(&mut self, epoll: &Epoll, number: u64, interest: Interest) -> io::Result<()> {
         if interest != self.interest {
             self.interest = interest;
@@ -341,11 +344,11 @@ mod tests {
                 true,
             ),
         ];
-        for (piece, progressed, partial_query) in table {
+        for (piece, completed_query_or_write, partial_query) in table {
             let progress = converse(&mut scripted(&[piece], 1000)).unwrap();
             assert_eq!(
-                (progress.progressed, progress.partial_query),
-                (progressed, partial_query),
+                (progress.completed_query_or_write, progress.partial_query),
+                (completed_query_or_write, partial_query),
                 "{piece:?}"
             );
         }
@@ -354,13 +357,13 @@ mod tests {
     #[test]
     fn reading_a_response_byte_by_byte_is_no_progress() {
         let mut connection = scripted(&[QUERY], 1);
-        assert!(converse(&mut connection).unwrap().progressed);
+        assert!(converse(&mut connection).unwrap().completed_query_or_write);
         for writable_bytes in [1, 2] {
             connection.stream.socket.1 = writable_bytes;
-            assert!(!converse(&mut connection).unwrap().progressed);
+            assert!(!converse(&mut connection).unwrap().completed_query_or_write);
         }
         connection.stream.socket.1 = 1000;
-        assert!(converse(&mut connection).unwrap().progressed);
+        assert!(converse(&mut connection).unwrap().completed_query_or_write);
     }
 
     #[test]
@@ -402,15 +405,23 @@ mod tests {
     fn a_request_is_left_to_python_when_all_responses_are_sent() {
         let requests = RequestKinds(1);
         let mut connection = scripted(&[QUERY, NOTIFY, QUERY], 0);
-        assert!(!converse_with(&mut connection, requests).unwrap().has_request);
+        assert!(
+            !converse_with(&mut connection, requests)
+                .unwrap()
+                .next_is_for_python
+        );
         connection.stream.socket.1 = 1;
         let progress = converse_with(&mut connection, requests).unwrap();
-        assert!(!progress.has_request && progress.interest.write && !progress.interest.read);
+        assert!(!progress.next_is_for_python && progress.interest.write && !progress.interest.read);
         connection.stream.socket.1 = 1000;
-        assert!(converse_with(&mut connection, requests).unwrap().has_request);
+        assert!(
+            converse_with(&mut connection, requests)
+                .unwrap()
+                .next_is_for_python
+        );
         assert_eq!(connection.stream.input, NOTIFY);
         let mut refused = scripted(&[NOTIFY], 1000);
-        assert!(!converse(&mut refused).unwrap().has_request);
+        assert!(!converse(&mut refused).unwrap().next_is_for_python);
     }
 
     #[test]
@@ -418,8 +429,16 @@ mod tests {
         let long = b"\xff\xff\x00\x07\x28\x00\x00\x01\x00\x00\x00\x00\x00\x00";
         let mut connection = scripted(&[&long[..13], &long[13..]], 0);
         let updates = RequestKinds(2);
-        assert!(!converse_with(&mut connection, updates).unwrap().has_request);
-        assert!(converse_with(&mut connection, updates).unwrap().has_request);
+        assert!(
+            !converse_with(&mut connection, updates)
+                .unwrap()
+                .next_is_for_python
+        );
+        assert!(
+            converse_with(&mut connection, updates)
+                .unwrap()
+                .next_is_for_python
+        );
         assert!(converse_with(&mut scripted(&[long], 0), RequestKinds(1)).is_err());
         assert!(converse(&mut scripted(&[&long[..3]], 0)).is_err());
     }
@@ -432,7 +451,7 @@ mod tests {
             let script = Script(vec![&bytes[..split], &bytes[split..]], 0);
             let mut connection = Connection::from_proxy(script, [127, 0, 0, 1].into());
             let first = converse(&mut connection).unwrap();
-            assert!(!first.progressed && first.interest.read, "{split}");
+            assert!(!first.completed_query_or_write && first.interest.read, "{split}");
             let second = converse(&mut connection).unwrap();
             assert_eq!(
                 first.new_client.xor(second.new_client),

@@ -1,5 +1,5 @@
-//! Decides which TCP connections time out, and which one is closed when there are too many. Uses no sockets; times
-//! are arguments.
+//! Decides which TCP connections time out, and which one is closed when there are too many. This module touches neither
+//! sockets nor the clock: the caller passes the time, and closes the connections.
 
 use std::collections::{BTreeSet, HashMap};
 use std::time::Duration;
@@ -9,32 +9,32 @@ use crate::network::Network;
 /// The number of connections that are compared to find the one to close. More would make accepting too expensive.
 const MAX_COMPARED_CONNECTIONS: usize = 32;
 
-/// The state of a connection, in the order in which connections are closed.
+/// The state of a connection. When there are too many connections, those in an earlier stage are closed first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Stage {
     /// No whole query has been received yet.
     Silent,
     /// The connection has been used, and part of another query has been received.
-    Asking,
+    ReceivingQuery,
     /// All queries have been answered.
     Idle,
 }
 
-const STAGES: [Stage; 3] = [Stage::Silent, Stage::Asking, Stage::Idle];
+const STAGES: [Stage; 3] = [Stage::Silent, Stage::ReceivingQuery, Stage::Idle];
 
 /// How long a connection may stay in a stage.
 #[derive(Debug, Clone, Copy)]
 pub struct Timeouts {
     /// The time for receiving a whole query.
     pub query: Duration,
-    /// The time for the next query to begin.
+    /// How long an idle connection waits for the next query to begin.
     pub idle: Duration,
 }
 
 impl Timeouts {
     fn of(&self, stage: Stage) -> Duration {
         match stage {
-            Stage::Silent | Stage::Asking => self.query,
+            Stage::Silent | Stage::ReceivingQuery => self.query,
             Stage::Idle => self.idle,
         }
     }
@@ -71,7 +71,7 @@ pub struct ConnectionSlots {
 pub struct Admitted {
     /// The number of the slot.
     pub slot: usize,
-    /// The connection that had this slot must be closed.
+    /// The slot was taken from another connection, which the caller must close.
     pub displaced: bool,
 }
 
@@ -111,8 +111,8 @@ impl ConnectionSlots {
         }
     }
 
-    /// Counts a connection for another network from now on; its timeout continues. If that network has reached its
-    /// limit, returns the slot of one of its other connections, which must be closed.
+    /// Moves the connection in `slot` to another network, without restarting its timeout. If that network has reached
+    /// its limit, returns the slot of another of its connections, which the caller must close.
     pub fn move_to(&mut self, slot: usize, network: Network, per_network: usize) -> Option<usize> {
         let occupant = self.take(slot)?;
         let displaced = self.first_to_close_in(network, per_network);
@@ -120,7 +120,7 @@ impl ConnectionSlots {
         displaced.map(|rank| rank.slot)
     }
 
-    /// Sets the stage of a connection, which begins now.
+    /// Puts a connection into this stage, and restarts its timeout.
     pub fn set_stage(&mut self, slot: usize, stage: Stage, now: Duration) {
         if let Some(occupant) = self.take(slot) {
             self.put(slot, occupant.network, stage, now);
@@ -140,7 +140,7 @@ impl ConnectionSlots {
         }
     }
 
-    /// The slot of a connection that has timed out, or that exceeds `max_total`.
+    /// The slot of the next connection to close: one that has timed out, or any if there are more than `max_total`.
     pub fn overdue(&self, now: Duration, timeouts: Timeouts, max_total: usize) -> Option<usize> {
         for stage in STAGES {
             let Some(oldest) = self.oldest_in(stage) else {
@@ -168,14 +168,15 @@ impl ConnectionSlots {
         next.filter(|rank| rank.stage == stage)
     }
 
-    /// The connection that makes room for another one of its network; nothing if the network is below its limit.
+    /// The connection of `network` that is closed to admit a new one; `None` if the network is below its limit.
     fn first_to_close_in(&self, network: Network, per_network: usize) -> Option<Rank> {
         let ranks = self.networks.get(&network)?;
         ranks.first().copied().filter(|_| ranks.len() >= per_network)
     }
 
-    /// Takes the oldest connections of the earliest stage, and chooses one from the network with the most connections.
-    /// So connections that have never sent a whole query are closed first.
+    /// The connection that is closed when the total limit is reached. The candidates are the oldest connections of the
+    /// earliest stage, so those that have never sent a whole query go first. Among the candidates, the one whose
+    /// network has the most connections is chosen.
     fn first_to_close(&self) -> Option<Rank> {
         let earliest_stage = self.by_rank.first()?.stage;
         let same_stage = self
@@ -183,16 +184,16 @@ impl ConnectionSlots {
             .iter()
             .take_while(|rank| rank.stage == earliest_stage);
         // `max_by_key` returns the last of equal items, so the oldest has to come last.
-        let compared: Vec<_> = same_stage.take(MAX_COMPARED_CONNECTIONS).collect();
-        compared
+        let candidates: Vec<_> = same_stage.take(MAX_COMPARED_CONNECTIONS).collect();
+        candidates
             .into_iter()
             .rev()
-            .max_by_key(|rank| self.held_by_same_network(rank))
+            .max_by_key(|rank| self.connection_count_of_network(rank))
             .copied()
     }
 
     /// The number of connections from the network of this connection.
-    fn held_by_same_network(&self, rank: &Rank) -> usize {
+    fn connection_count_of_network(&self, rank: &Rank) -> usize {
         let occupant = self.occupants.get(rank.slot).copied().flatten();
         let network = occupant.and_then(|occupant| self.networks.get(&occupant.network));
         network.map_or(0, BTreeSet::len)
@@ -330,7 +331,7 @@ mod tests {
         let table = [
             (Stage::Silent, 3, 7, None),
             (Stage::Silent, 3, 8, Some(0)),
-            (Stage::Asking, 3, 8, Some(0)),
+            (Stage::ReceivingQuery, 3, 8, Some(0)),
             (Stage::Idle, 3, 12, None),
             (Stage::Idle, 3, 13, Some(0)),
         ];
@@ -347,7 +348,7 @@ mod tests {
     fn all_timeouts_are_found_in_every_stage() {
         let (mut slots, _) = admitted(&[1, 2, 3]);
         slots.set_stage(0, Stage::Idle, at(1));
-        slots.set_stage(1, Stage::Asking, at(9));
+        slots.set_stage(1, Stage::ReceivingQuery, at(9));
         slots.set_stage(2, Stage::Silent, at(9));
         assert_eq!(slots.overdue(at(11), TIMEOUTS, 4), Some(0));
         slots.release(0);

@@ -11,8 +11,8 @@ use crate::serve::bind::Bound;
 use crate::serve::syscalls::duplicate;
 use crate::serve::xdp::{QueueCounts, QueueThread};
 
-/// An interface with its filter and queues. Until its threads run and destinations are selected, all queries reach the
-/// sockets.
+/// An interface with its filter and queues. Queries reach the ordinary UDP sockets until the threads of the queues run
+/// and `select` has been called.
 pub struct Interface {
     /// The name, as the operator gave it.
     pub name: String,
@@ -31,7 +31,7 @@ pub struct InterfaceDescriptors {
     pub name: String,
     /// Its number in the kernel.
     pub index: u32,
-    /// The version of what the descriptors refer to.
+    /// The `LAYOUT` version of the process that created the filter and the queues.
     pub layout: u32,
     /// The filter runs in the driver.
     pub is_native: bool,
@@ -48,7 +48,7 @@ pub struct InterfaceState {
     pub is_native: bool,
     /// All queues use zero copy.
     pub is_zero_copy: bool,
-    /// The number of queues whose queries this process gets now.
+    /// The number of queues from which this process currently gets queries.
     pub queues: usize,
     /// Received messages.
     pub queries: u64,
@@ -59,8 +59,8 @@ pub struct InterfaceState {
 }
 
 impl Interface {
-    /// Attaches the filter and opens the queues; after an error, none of them remains. Native mode and zero
-    /// copy are used if they are permitted and the driver supports them.
+    /// Attaches the filter and opens the queues. If any step fails, the earlier ones are undone. `native` and
+    /// `zero_copy` permit these modes, which are used if the driver supports them.
     pub fn attach(name: String, index: u32, queues: u32, native: bool, zero_copy: bool) -> io::Result<Self> {
         let filter = Filter::attach(index, queues, native)?;
         let mut rings = Vec::new();
@@ -73,7 +73,7 @@ impl Interface {
     }
 
     /// Takes over an interface from another process. The descriptors are duplicated. The caller must close the
-    /// originals before the threads start, because closing one releases this process's locks.
+    /// originals before the threads start, because closing any descriptor of a file releases the process's locks on it.
     pub fn adopt(descriptors: InterfaceDescriptors) -> io::Result<Self> {
         if descriptors.layout != LAYOUT {
             return Err(io::Error::other("cannot take over the filter of another version"));
@@ -101,7 +101,7 @@ impl Interface {
         }
     }
 
-    /// Why the driver refused native mode, if this process tried it.
+    /// The error with which the driver refused native mode; `None` if it accepted, or if this process did not try.
     pub fn native_error(&self) -> Option<&io::Error> {
         self.filter.native_error.as_ref()
     }

@@ -28,7 +28,7 @@ use crate::serve::proxy::Proxies;
 use crate::serve::syscalls::{SignalsBlocked, Waker};
 use crate::serve::tcp::Listener;
 
-/// How many more rounds of receiving and answering a stopping thread makes, at most.
+/// The maximum number of batches that a thread still receives and answers after it was asked to stop.
 ///
 /// These rounds take more queries than a receive buffer holds, so queries that arrived before the stop are
 /// answered. The limit keeps a flood from delaying the stop for ever.
@@ -40,7 +40,7 @@ pub struct ServeContext {
     pub published: Arc<Published>,
     /// The counters of this thread.
     pub counts: Arc<Counts>,
-    /// Who may send to the proxy addresses.
+    /// The networks that may send to the proxy addresses, and the counters of drops there.
     pub proxies: Arc<Proxies>,
     stop: Arc<Stop>,
 }
@@ -90,9 +90,9 @@ pub struct Service {
     bound: Vec<Bound>,
     /// Sockets that are served. They are closed together.
     serving: Vec<Bound>,
-    /// The interfaces whose queries are answered through AF_XDP. Their addresses must be bound before the start.
+    /// The interfaces whose queries are answered through AF_XDP. Their addresses must be bound before `start`.
     pub interfaces: Vec<Interface>,
-    /// Who may send to the proxy addresses. It must be set before the start.
+    /// The networks that may send to the proxy addresses. Set them before `start`.
     pub proxies: Arc<Proxies>,
     running: Vec<JoinHandle<()>>,
     stop_signal: Option<Arc<Stop>>,
@@ -127,7 +127,8 @@ impl Service {
         }
     }
 
-    /// The sockets of the proxy addresses or of the others, in the order in which they were bound or adopted.
+    /// The sockets of the proxy addresses if `is_proxied`, and otherwise those of the ordinary addresses. They are in
+    /// the order in which they were bound or adopted.
     pub fn descriptors(&self, is_proxied: bool) -> Vec<Descriptors> {
         let sockets = self.serving.iter().chain(&self.bound);
         let selected = sockets.filter(|bound| bound.is_proxied == is_proxied);
@@ -147,6 +148,7 @@ impl Service {
             proxies: Arc::clone(&self.proxies),
             stop: Arc::clone(&stop),
         };
+        // The new threads inherit the blocked signals, so that only Python's threads get signals.
         let _blocked = SignalsBlocked::new();
         let mut listeners = Vec::new();
         for bound in self.bound.drain(..) {

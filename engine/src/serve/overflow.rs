@@ -13,9 +13,10 @@ use crate::serve::syscalls::dropped_datagrams;
 /// A batch with fewer datagrams has emptied the socket, so there is no need to ask the kernel for losses. With Linux's
 /// default size, a full socket holds about a hundred queries or more.
 const LARGE_BATCH_SIZE: usize = 64;
-/// The kernel also counts datagrams with a wrong checksum. Fewer new losses than this are no sign of overload.
+/// The kernel's counter includes datagrams with a wrong checksum, so fewer new losses than this do not mean overload.
 const MIN_LOST_DATAGRAMS: u32 = 8;
-/// How long after a loss large batches count as overload. If the flood lasts longer, the socket overflows again.
+/// For this long after a loss, large batches are treated as overload. A longer flood makes the socket overflow again,
+/// which starts a new period.
 const OVERLOAD_DURATION: Duration = Duration::from_secs(1);
 
 /// The losses at one socket.
@@ -35,8 +36,8 @@ impl Overflow {
         }
     }
 
-    /// Counts new losses, and returns whether the batch is answered under overload. Call it for each batch,
-    /// with the number of datagrams in the batch.
+    /// Counts new losses, and returns `Some` if the socket is overloaded. Call it for each batch, with the number of
+    /// datagrams in the batch as `received`.
     #[inline(always)]
     pub fn check(&mut self, socket: &OwnedFd, received: usize, counts: &Counts) -> Option<Overload> {
         if received < LARGE_BATCH_SIZE {

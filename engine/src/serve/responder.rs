@@ -3,7 +3,7 @@
 //! A transport receives a message, calls `Responder::answer`, and does what the returned `Disposition` says.
 //!
 //! For datagrams there is a shortcut: the fast path writes the response to a simple query that is not logged. Such a
-//! response joins the others at `Responder::limit_and_count`.
+//! response skips `Responder::answer`, and goes directly to `Responder::limit_and_count`.
 
 use std::net::IpAddr;
 use std::time::Instant;
@@ -40,7 +40,7 @@ pub struct Responder<'a> {
     is_limited: bool,
     /// The messages are datagrams that a proxy forwards over TCP.
     is_forwarded: bool,
-    /// Under overload, the responses that floods cause are dropped, so that others need not be.
+    /// Set under overload. Responses that are typical of floods are then dropped, to leave time for the others.
     overload: Option<Overload>,
 }
 

@@ -21,8 +21,9 @@ use crate::serve::{ServeContext, MAX_DRAIN_ROUNDS};
 use crate::snapshot::Snapshot;
 use crate::worker::Worker;
 
-/// Only half of the process's file descriptors are used for connections: a flood must not stop the health checks.
-const DESCRIPTORS_PER_CONNECTION: usize = 2;
+/// The process's limit of file descriptors is divided by this, so that connections use at most half of them. A flood of
+/// connections must leave descriptors for the health checks.
+const DESCRIPTOR_LIMIT_DIVISOR: usize = 2;
 const DEFAULT_IDLE_TIMEOUT: Duration = Duration::from_secs(10);
 /// When more than three quarters of the slots are in use, the idle timeout is divided by this (RFC 7766 section
 /// 6.2.3).
@@ -63,6 +64,7 @@ pub fn serve(listeners: Vec<Listener>, context: &ServeContext) -> io::Result<()>
             .collect();
         if is_stopping {
             let is_drained = ready.iter().all(|&number| number == waker_number);
+            // Each call of `next` uses up one of the remaining rounds.
             if is_drained || drain_rounds.next().is_none() {
                 context.counts.set_open(0);
                 return Ok(());
@@ -83,7 +85,8 @@ pub fn serve(listeners: Vec<Listener>, context: &ServeContext) -> io::Result<()>
 
 /// The listeners and their connections.
 ///
-/// Event numbers below `listeners.len()` are listeners, the next one is the waker, higher ones are connections.
+/// Epoll reports each socket by an event number. The listeners have the numbers from 0, the waker has the next one, and
+/// the connections follow in the order of their slots.
 struct Server<'d> {
     context: &'d ServeContext,
     epoll: Epoll,
@@ -114,7 +117,7 @@ impl<'d> Server<'d> {
             listeners,
             slots: ConnectionSlots::default(),
             connections: Vec::new(),
-            descriptor_limit: max_descriptors() / DESCRIPTORS_PER_CONNECTION,
+            descriptor_limit: max_descriptors() / DESCRIPTOR_LIMIT_DIVISOR,
             worker: Worker::new(Arc::clone(&context.counts)),
             scratch: Vec::new(),
         })
@@ -125,10 +128,12 @@ impl<'d> Server<'d> {
         (self.listeners.len() + 1 + slot) as u64
     }
 
+    /// Handles an event of a listener or a connection. The waker's event needs no handling.
     fn handle(&mut self, number: usize, now: Duration) {
+        let first_connection_number = self.listeners.len() + 1;
         if number < self.listeners.len() {
             self.accept(number, now);
-        } else if let Some(slot) = number.checked_sub(self.listeners.len() + 1) {
+        } else if let Some(slot) = number.checked_sub(first_connection_number) {
             self.advance(slot, now);
         }
     }
@@ -139,24 +144,28 @@ impl<'d> Server<'d> {
         let proxies = &self.context.proxies;
         for _ in 0..MAX_ACCEPTS_AT_ONCE {
             match self.listeners[listener].socket.accept() {
-                Ok((_closed, address)) if is_proxied && !proxies.trusts(address.ip()) => {
+                // The stream is dropped here, which closes the connection.
+                Ok((_stream, address)) if is_proxied && !proxies.trusts(address.ip()) => {
                     proxies.count_drop(DropCause::Untrusted, address.ip());
                 }
                 Ok((stream, address)) => self.add_connection(stream, address.ip(), is_proxied, now),
                 Err(error) if would_block(&error) => return,
                 // For example, no free file descriptor. The connection stays in the queue; an immediate retry would
                 // fail too.
-                Err(_) => return sleep(DELAY_AFTER_ERROR),
+                Err(_) => {
+                    sleep(DELAY_AFTER_ERROR);
+                    return;
+                }
             }
         }
     }
 
     fn add_connection(&mut self, stream: TcpStream, address: IpAddr, is_proxied: bool, now: Duration) {
         // These calls fail only if the connection is already closed.
-        let ready = stream
+        let configured = stream
             .set_nonblocking(true)
             .and_then(|()| stream.set_nodelay(true));
-        if ready.is_err() {
+        if configured.is_err() {
             return;
         }
         let slot = self.slot_for(address, is_proxied, now);
@@ -172,7 +181,7 @@ impl<'d> Server<'d> {
     fn slot_for(&mut self, address: IpAddr, is_proxied: bool, now: Duration) -> usize {
         let snapshot = self.context.published.current();
         let limits = snapshot.limits();
-        // A proxy connects for many networks. Their limits apply when the header has named the client.
+        // A proxy connects for clients of many networks. The limit per network is applied later, in `assign_to_client`.
         let per_network = if is_proxied {
             usize::MAX
         } else {
@@ -219,8 +228,8 @@ impl<'d> Server<'d> {
         let result = catch_unwind(AssertUnwindSafe(|| connection.advance(context, worker, scratch)));
         let progress = match result {
             Ok(Ok(progress)) => {
-                let is_waiting = connection.wait_for(&self.epoll, number, progress.interest);
-                is_waiting.map(|()| progress)
+                let registration = connection.wait_for(&self.epoll, number, progress.interest);
+                registration.map(|()| progress)
             }
             Ok(Err(error)) => Err(error),
             Err(_) => {
@@ -229,7 +238,7 @@ impl<'d> Server<'d> {
             }
         };
         match progress {
-            Ok(progress) if progress.has_request => self.hand_over(slot),
+            Ok(progress) if progress.next_is_for_python => self.hand_over(slot),
             Ok(progress) => self.update_slot(slot, progress, now),
             Err(_) => self.close(slot),
         }
@@ -240,14 +249,14 @@ impl<'d> Server<'d> {
             self.assign_to_client(slot, client);
         }
         let stage = if progress.partial_query {
-            Stage::Asking
+            Stage::ReceivingQuery
         } else {
             Stage::Idle
         };
         let was_idle = self.slots.stage(slot) == Some(Stage::Idle);
-        // Further bytes of a partial query do not restart the timeout. Only the first ones on an idle
-        // connection do.
-        if progress.progressed || (was_idle && progress.partial_query) {
+        // The timeout restarts after a whole query or a completed write, and when a new query begins on an idle
+        // connection. Further bytes of a partial query do not restart it, so a slow client cannot hold its slot.
+        if progress.completed_query_or_write || (was_idle && progress.partial_query) {
             self.slots.set_stage(slot, stage, now);
         }
     }
@@ -367,12 +376,11 @@ mod tests {
         let context = context_without_stop();
         let (mut server, mut clients) = serving(&context, 1);
         send_and_handle(&mut server, &mut clients[0], QUERY, SECOND);
-        for second in 2..7u32 {
-            let byte = &QUERY[second as usize - 2..][..1];
+        for (byte, second) in QUERY.chunks(1).zip(2..7u32) {
             send_and_handle(&mut server, &mut clients[0], byte, SECOND * second);
             server.close_overdue(SECOND * second);
         }
-        assert_eq!(server.slots.stage(0), Some(Stage::Asking));
+        assert_eq!(server.slots.stage(0), Some(Stage::ReceivingQuery));
         server.close_overdue(SECOND * 7);
         assert_eq!(server.slots.taken(), 0);
     }

@@ -17,8 +17,8 @@ use crate::worker::Worker;
 /// The number of datagrams per system call.
 const BATCH_SIZE: usize = 256;
 const DELAY_AFTER_ERROR: Duration = Duration::from_millis(1);
-/// After a query, the thread waits this long in the receiving system call itself, where the waker cannot interrupt
-/// it.
+/// After a batch, the thread waits this long for the next query in the receiving system call, which saves a call of
+/// `poll`. The waker cannot interrupt that wait, so it has to be short.
 const RECEIVE_TIMEOUT: Duration = Duration::from_millis(10);
 
 /// Answers queries that arrive at `socket`. When stopped, answers the queries that still wait in the socket.
@@ -41,10 +41,12 @@ pub fn serve(
     loop {
         // The flag is read before receiving, so that every query from before the stop is found.
         let is_stopping = context.is_stopping();
+        // After the stop, each call of `next` uses up one of the remaining rounds.
         if is_stopping && drain_rounds.next().is_none() {
             break;
         }
-        match batch.receive(is_busy && !is_stopping) {
+        let should_wait = is_busy && !is_stopping;
+        match batch.receive(should_wait) {
             Ok(received) => {
                 let overload = overflow.check(socket, received, &context.counts);
                 if is_proxied {

@@ -23,15 +23,15 @@ const BATCH_SIZE: usize = 64;
 /// With more waiting frames than this, the queue is overloaded. Sending takes most of the time, so the thread
 /// catches up by dropping responses.
 const MAX_BACKLOG: usize = MAX_WAITING_FRAMES as usize / 2;
-/// With this many unsent responses the interface is congested, and queries have to wait. Otherwise responses
-/// would take up all frames: the overload would go unnoticed, and with zero copy no other traffic could be
-/// received.
+/// With this many unsent responses the interface is congested, and the thread stops taking queries. If it continued,
+/// unsent responses would occupy all frames. The overload would then go unnoticed, and with zero copy the interface
+/// could receive no other traffic.
 const MAX_UNSENT_RESPONSES: u32 = MAX_WAITING_FRAMES / 4;
 /// How often a congested interface is asked to send more.
 const CONGESTION_INTERVAL: Duration = Duration::from_micros(200);
 /// How often a new process asks whether the old one has left the queue. Queries wait in the queue meanwhile.
 const TURN_INTERVAL: Duration = Duration::from_micros(500);
-/// Frames that had passed the filter when it was disconnected arrive within this time.
+/// After the filter is disconnected, frames that had already passed it may still arrive for this long.
 const LAST_FRAMES_DELAY: Duration = Duration::from_millis(10);
 
 /// The counters of one queue. Only its thread writes them.
@@ -61,8 +61,9 @@ pub struct QueueThread {
 }
 
 impl QueueThread {
-    /// Waits until no other process uses the queue, then answers its queries. When stopped, the thread leaves
-    /// the waiting queries to its successor; without a successor it answers them.
+    /// Waits until no other process uses the queue, then answers its queries. When the thread is stopped, a process
+    /// that waits to take over the queue gets the remaining queries. If there is no such process, the thread
+    /// answers them.
     pub fn serve(mut self, context: &ServeContext) {
         let mut batch = Batch::new(std::mem::take(&mut self.sockets));
         let mut response = Vec::with_capacity(MAX_QUERY_LENGTH);
@@ -76,7 +77,7 @@ impl QueueThread {
         let is_connected = self.filter.connect(self.rings.queue()).is_ok();
         self.counts.is_serving.store(is_connected, Relaxed);
         // Answers one batch, and returns whether any frame was received.
-        let mut answer = |thread: &mut Self| {
+        let mut answer_next_batch = |thread: &mut Self| {
             let has_received = !thread.is_congested() && batch.receive(&mut thread.rings, &thread.counts);
             if has_received {
                 let overload = (batch.backlog > MAX_BACKLOG).then_some(Overload::XdpQueue);
@@ -88,7 +89,7 @@ impl QueueThread {
             has_received
         };
         while !context.is_stopping() {
-            if answer(&mut self) {
+            if answer_next_batch(&mut self) {
                 continue;
             }
             if self.is_congested() {
@@ -104,7 +105,7 @@ impl QueueThread {
         self.disconnect();
         sleep(LAST_FRAMES_DELAY);
         for _ in 0..MAX_DRAIN_ROUNDS {
-            if !answer(&mut self) && !self.rings.is_sending() && self.rings.waiting() == 0 {
+            if !answer_next_batch(&mut self) && !self.rings.is_sending() && self.rings.waiting() == 0 {
                 break;
             }
         }
@@ -121,7 +122,7 @@ impl QueueThread {
     }
 }
 
-/// After a panic, queries reach the sockets instead of a queue that no one reads.
+/// Disconnects the queue even after a panic, so that queries go to the UDP sockets instead of a queue that is not read.
 impl Drop for QueueThread {
     fn drop(&mut self) {
         self.disconnect();
@@ -174,18 +175,21 @@ impl Batch {
     fn receive(&mut self, rings: &mut Rings, counts: &QueueCounts) -> bool {
         rings.receive(BATCH_SIZE, &mut self.frames);
         self.backlog = rings.waiting();
-        let received = self.frames.len();
-        let mut intact = 0;
-        while let Some(frame) = self.frames.get(intact) {
-            match self.slots[intact].read(&rings.bytes(frame)[..frame.length]) {
-                Some(()) => intact += 1,
-                None => rings.free(self.frames.remove(intact)),
+        let received_count = self.frames.len();
+        let mut intact_count = 0;
+        while let Some(frame) = self.frames.get(intact_count) {
+            match self.slots[intact_count].read(&rings.bytes(frame)[..frame.length]) {
+                Some(()) => intact_count += 1,
+                None => rings.free(self.frames.remove(intact_count)),
             }
         }
-        for (counter, increment) in [(&counts.queries, intact), (&counts.damaged, received - intact)] {
+        for (counter, increment) in [
+            (&counts.queries, intact_count),
+            (&counts.damaged, received_count - intact_count),
+        ] {
             counter.store(counter.load(Relaxed) + increment as u64, Relaxed);
         }
-        received > 0
+        received_count > 0
     }
 
     /// Returns all frames to the rings: a frame is sent with its response, or else freed.

@@ -16,11 +16,12 @@ pub struct Group {
     pub draw: Draw,
     /// The records; never empty.
     pub records: Records,
-    /// The records are CNAMEs although the query asks for another type: it is a pool of domain names.
+    /// The pool's addresses are domain names, so the records are CNAMEs although the query asks for another type.
     pub cname: bool,
-    /// The records of each member, if a query gets one member. Empty if each record is a member.
+    /// Which records belong to each member, if members can have several. Empty if each member is a single record.
     members: Box<[Member]>,
-    /// In a sticky answer: the data of the records, for copying them. Empty if they cannot be copied.
+    /// The data of the records without their heads, so that a sticky answer can be copied into the response. Empty if
+    /// the answer is not sticky, or if the records are CNAMEs or differ in length.
     data: Box<[u8]>,
 }
 
@@ -45,7 +46,8 @@ impl Group {
         }
     }
 
-    /// A group of which a query gets all records of one member. `sizes` has the number of records of each member.
+    /// A group whose members can have several records, such as the addresses of a flattened host. A query gets all
+    /// records of one member. `sizes` has the number of records of each member.
     pub fn of_members(draw: Draw, records: Records, sizes: &[u16]) -> Self {
         let mut lengths = records.iter().map(<[u8]>::len);
         let mut bytes = 0..0;
@@ -84,22 +86,21 @@ impl Group {
         from_start.chain(split_records(bytes)).take(span.count)
     }
 
-    /// The records for this network before rotation, if they only have to be copied.
+    /// The records for this client network, before rotation. Returns `None` if they cannot simply be copied
+    /// from `data`.
     #[inline(always)]
     fn precomputed(&self, network: ClientNetwork, max_count: usize) -> Option<PrecomputedRecords<'_>> {
-        let all = 0..self.records.count();
+        let all_indexes = 0..self.records.count();
         let (indexes, rotates) = match &self.draw {
             _ if self.data.is_empty() => return None,
             Draw::Weight(_) => return None,
-            Draw::All => (all, false),
-            Draw::Rotate => (all, true),
+            Draw::All => (all_indexes, false),
+            Draw::Rotate => (all_indexes, true),
             Draw::Sticky(members) => {
                 let winner = members.winner(network);
                 let member = self.members.get(winner);
-                (
-                    member.map_or(winner..winner + 1, |member| member.indexes.clone()),
-                    true,
-                )
+                let member_indexes = member.map_or(winner..winner + 1, |member| member.indexes.clone());
+                (member_indexes, true)
             }
         };
         let head = self.records.bytes.first_chunk()?;
@@ -107,7 +108,7 @@ impl Group {
     }
 }
 
-/// A response that has no records on purpose.
+/// An answer that deliberately has no records. An empty answer differs: it falls back to the zone's own records.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Negative {
     /// The response code SERVFAIL.
@@ -131,7 +132,7 @@ pub struct Answer {
 }
 
 impl Answer {
-    /// Each group has at least one record. No groups mean no answer.
+    /// An answer that draws from these groups, each of which has at least one record. Without groups it is empty.
     pub fn new(draw: Draw, groups: Box<[Group]>) -> Self {
         Self {
             overlaps: !draw.is_weighted() && overlap(&groups),
@@ -150,7 +151,8 @@ impl Answer {
         }
     }
 
-    /// Makes the answer valid for one client network only. Only then may its lists have sticky draws.
+    /// Marks the answer as depending on the client's network, so that its scope is at least that /24 or /48. Every
+    /// answer with a `Draw::Sticky` needs this mark.
     pub fn make_sticky(&mut self) {
         self.is_sticky = true;
         for group in self.groups.iter_mut().filter(|group| !group.cname) {
@@ -175,7 +177,8 @@ impl Answer {
         self.negative
     }
 
-    /// The records of a sticky answer for this network before rotation, if they only have to be copied.
+    /// The records of a sticky answer for this client network, before rotation. Returns `None` if they cannot simply be
+    /// copied; then use `select`.
     #[inline(always)]
     pub fn precomputed(&self, network: ClientNetwork, max_count: usize) -> Option<PrecomputedRecords<'_>> {
         let group = match (&self.draw, &*self.groups) {
@@ -196,7 +199,8 @@ impl Answer {
         !self.is_empty() && self.groups.iter().all(|group| group.cname)
     }
 
-    /// The group and whether its records rotate, if there is only one group and every query gets all of its records.
+    /// If the answer is a single group without CNAMEs, and every query gets all its records: returns that group, and
+    /// whether its records rotate.
     pub fn simple(&self) -> Option<(&Group, bool)> {
         let [group] = &*self.groups else { return None };
         match group.draw {
@@ -206,7 +210,7 @@ impl Answer {
         }
     }
 
-    /// Selects records for a query. `rotation` counts the earlier queries. Returns nothing if the answer is empty.
+    /// Selects records for a query. `rotation` counts the earlier queries. Returns `None` if the answer is empty.
     pub fn select(&self, rotation: u32, network: ClientNetwork, rng: &mut Rng) -> Option<Selection<'_>> {
         let span = self.draw.select(self.groups.len(), rotation, network, rng);
         // If the groups rotate, their records advance only once per full round of the groups. So each record
@@ -242,8 +246,8 @@ pub struct Selection<'a> {
     span: Span,
     inner_rotation: u32,
     network: ClientNetwork,
-    /// The response has a single CNAME and nothing else, because a name with a CNAME can have no other
-    /// records (RFC 2181 section 10.1).
+    /// The selected records are CNAMEs. The response then gets only one of them and nothing else, because a name with a
+    /// CNAME can have no other records (RFC 2181 section 10.1).
     pub cname: bool,
 }
 

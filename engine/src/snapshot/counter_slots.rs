@@ -15,13 +15,13 @@ pub struct CounterSlots {
     next: u32,
     /// The first counters of free ranges, by the length of the range.
     free: HashMap<u32, Vec<u32>>,
-    /// The ranges that a change assigns, until it is published.
+    /// The ranges that the change in progress has assigned. They are freed again if the change is refused.
     assigning: Vec<CounterRange>,
-    /// The ranges that a change releases, until it is published.
+    /// The ranges that the change in progress releases. They stay assigned if the change is refused.
     releasing: Vec<(CounterRange, Arc<Plan>)>,
     /// Released ranges in which a serving thread may still count, because it uses an older snapshot.
     released: Vec<(CounterRange, Arc<Plan>)>,
-    /// The number of queries by line that recycled counters had when they were reset.
+    /// The number of queries by line in all counters that have been reset for reuse, so that totals never decrease.
     recycled_counts: HashMap<Box<str>, u64>,
 }
 

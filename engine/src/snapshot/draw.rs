@@ -10,13 +10,13 @@ pub enum Draw {
     All,
     /// The whole list, rotated by one for each query: the last item moves to the front.
     Rotate,
-    /// One item by weight, with the running sums of the weights.
+    /// One item at random, by weight. The list has the running sums of the weights: 1, 4, 6 for the weights 1, 3, 2.
     Weight(Box<[u64]>),
     /// One item by weight, always the same for a client network.
     Sticky(Rendezvous),
 }
 
-/// Where to start in a list, and how many items to take. After the last item comes the first.
+/// Where to start in a list, and how many items to take. A span wraps around from the last item to the first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Span {
     pub(super) start: usize,
@@ -28,7 +28,7 @@ impl Span {
     pub(super) fn rotated(length: usize, rotation: u32) -> Self {
         let start = match rotation as usize % length.max(1) {
             0 => 0,
-            rotated => length - rotated,
+            shift => length - shift,
         };
         Self { start, count: length }
     }
@@ -55,8 +55,8 @@ impl Draw {
             Self::All => (0, length),
             Self::Rotate => return Span::rotated(length, rotation),
             Self::Weight(sums) => {
-                let point = rng.below(sums.last().copied().unwrap_or(0));
-                (sums.partition_point(|&sum| sum <= point), 1)
+                let random_point = rng.below(sums.last().copied().unwrap_or(0));
+                (sums.partition_point(|&sum| sum <= random_point), 1)
             }
             Self::Sticky(members) => (members.winner(network), 1),
         };

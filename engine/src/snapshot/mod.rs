@@ -38,7 +38,7 @@ pub struct Snapshot {
     limits: Arc<Limits>,
 }
 
-/// An entry that probably belongs to the requested name.
+/// An entry whose hash bits match those of the queried name. The names have not been compared yet.
 pub type ProbableEntry<'s> = &'s Entry<SteeredNode>;
 
 /// The data at a name.
@@ -48,7 +48,8 @@ pub struct NameData<'s> {
     pub zone_node: Option<&'s Node>,
     /// The steered records.
     pub steered: Option<&'s SteeredNode>,
-    /// If a wildcard matched, the length in bytes of the name above it.
+    /// If the data belongs to a wildcard: the length in bytes of the name above the `*`. For `*.example.com`, that is
+    /// the length of `example.com`.
     pub wildcard_of: Option<usize>,
 }
 
@@ -69,8 +70,8 @@ impl Snapshot {
     pub fn zone_for(&self, name: &[u8], kind: u16) -> Option<&Zone> {
         let closest = self.zones.above(name)?;
         if kind == kind::DS && closest.origin() == name {
-            let above = parent(name).and_then(|above| self.zones.above(above));
-            return above.or(Some(closest));
+            let parent_zone = parent(name).and_then(|parent_name| self.zones.above(parent_name));
+            return parent_zone.or(Some(closest));
         }
         Some(closest)
     }
@@ -87,7 +88,7 @@ impl Snapshot {
 
     /// The steered data for this name and type, if no CNAME takes precedence over it.
     ///
-    /// Returns nothing for ANY.
+    /// Returns `None` for ANY.
     pub fn steered_without_cname(&self, name: &[u8], kind: u16) -> Option<&Steered> {
         self.steered.get(name)?.find_without_cname(kind)
     }
@@ -104,8 +105,11 @@ impl Snapshot {
         self.steered.get_from(entry, hash, name)?.find_without_cname(kind)
     }
 
-    /// Whether the answer for a steered name is independent of zone data. `question` is called only if necessary. It
-    /// returns bytes that begin with the name, in upper or lower case, and whether the client wants signatures.
+    /// Whether the steered records are the whole answer: the name is in a zone, no delegation or DNAME hides it, and no
+    /// signatures have to be added.
+    ///
+    /// `question` is called only if the cached result is not enough. It returns bytes that begin with the name, in
+    /// upper or lower case, and whether the client wants signatures.
     #[inline(always)]
     pub fn is_unaffected_by_zones<'q>(
         &self,
@@ -139,7 +143,7 @@ impl Snapshot {
         nodes.flat_map(|(name, node)| node.iter().map(move |steered| (name, steered)))
     }
 
-    /// The data at `name`, or at the wildcard that matches it. Returns nothing if the name does not exist.
+    /// The data at `name`, or at the wildcard that matches it. Returns `None` if the name does not exist.
     ///
     /// An existing name, even an empty one, prevents wildcards from matching (RFC 4592 section 3.3.1).
     pub fn find<'s>(&'s self, zone: &'s Zone, name: &[u8]) -> Option<NameData<'s>> {
@@ -147,8 +151,8 @@ impl Snapshot {
             return Some(data);
         }
         let ancestors = down_from(zone.origin(), name);
-        let existing = ancestors.take_while(|ancestor| self.data_at(zone, ancestor).is_some());
-        let encloser = existing.last()?;
+        let existing_ancestors = ancestors.take_while(|ancestor| self.data_at(zone, ancestor).is_some());
+        let encloser = existing_ancestors.last()?;
         let wildcard = Name::wildcard_under(encloser)?;
         let data = self.data_at(zone, wildcard.as_wire())?;
         Some(NameData {

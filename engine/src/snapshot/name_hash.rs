@@ -57,8 +57,8 @@ impl NameHash {
         }
     }
 
-    /// Mixes the bits again: the last bytes of a word affect only few bits, and names in a series differ in just these
-    /// bytes.
+    /// Mixes the bits of the hash again. In the first pass, the last bytes of a word affect only a few bits, and
+    /// numbered names such as `host001` and `host002` differ in just these bytes.
     #[inline(always)]
     fn mix(hash: u64) -> Self {
         let mut hasher = FxHasher::default();
@@ -76,7 +76,7 @@ impl NameHash {
         (self.0 >> 12) as usize
     }
 
-    /// Bits that neither `shard` nor `bucket` uses, for a first comparison.
+    /// The highest `bits` bits, which neither `shard` nor `bucket` uses. Comparing them rules out most other names.
     pub fn fingerprint(self, bits: u32) -> u32 {
         (self.0 >> (u64::BITS - bits)) as u32
     }

@@ -20,17 +20,16 @@ use crate::wire::name::MAX_NAME_LENGTH;
 const MAX_SHARDS: usize = 1024;
 /// With more names per shard, on average, the number of shards grows.
 const MAX_MEAN_SHARD_SIZE: usize = 64;
-/// The factor by which the number of shards grows. It is a power of two, because the number of shards must be
-/// one.
+/// The factor by which the number of shards grows. It must be a power of two, like the number of shards.
 const SHARD_GROWTH_FACTOR: usize = 4;
 
-/// Names are stored in wire format and lower case, and found in any case.
+/// A map from domain names to values. Names are stored in wire format and lower case, and lookups ignore case.
 #[derive(Debug, Clone)]
 pub struct Names<V> {
     shards: Box<[Shard<V>]>,
     /// The number of names.
     count: usize,
-    /// The lengths that names have. Lengths of removed names stay: they only cost a search.
+    /// The lengths of the names in the map. Removing a name does not remove its length, which at worst costs a search.
     lengths: Lengths,
 }
 
@@ -75,7 +74,8 @@ impl<V> Names<V> {
     /// The value of `name`, if its hash and its probable entry are known.
     #[inline(always)]
     pub fn get_from<'n>(&'n self, entry: &'n Entry<V>, hash: NameHash, name: &[u8]) -> Option<&'n V> {
-        // About one name in a thousand shares a bucket and fingerprint with another one.
+        // The probable entry is the wrong one for about one name in a thousand. Then the name is looked up
+        // from the start.
         entry.get(name).or_else(|| self.get_by_hash(hash, name))
     }
 
@@ -129,10 +129,10 @@ impl<V: Clone> Names<V> {
 
     /// Splits each shard into several.
     fn grow(&mut self) {
-        let shards = self.shards.len() * SHARD_GROWTH_FACTOR;
-        let mut by_shard: Vec<Vec<Entry<V>>> = iter::repeat_with(Vec::new).take(shards).collect();
+        let shard_count = self.shards.len() * SHARD_GROWTH_FACTOR;
+        let mut by_shard: Vec<Vec<Entry<V>>> = iter::repeat_with(Vec::new).take(shard_count).collect();
         for entry in self.shards.iter_mut().flat_map(Shard::take_all) {
-            by_shard[entry.hash().shard(shards)].push(entry);
+            by_shard[entry.hash().shard(shard_count)].push(entry);
         }
         self.shards = by_shard.into_iter().map(Shard::of).collect();
     }

@@ -38,7 +38,7 @@ pub struct Inline {
     count: u8,
     /// One bit for each answer whose records rotate.
     rotated: u8,
-    /// The index of each answer's first record. The previous answer ends there.
+    /// Answer `n` has the records from the index `bounds[n]` up to, but not including, `bounds[n + 1]`.
     bounds: [u8; INLINE_ANSWERS + 1],
     data: [u8; INLINE_BYTES],
 }
@@ -59,9 +59,9 @@ pub struct Heap {
 /// Where an answer is stored.
 #[derive(Debug, Clone, Copy)]
 enum Slot {
-    /// Records to copy. With `count` 0 there is no answer.
+    /// `count` records to copy from `data`, starting at the record `first`. With `count` 0 the answer is empty.
     Data { first: u32, count: u32, rotated: bool },
-    /// Records to copy, with an index into `own_heads`.
+    /// Like `Data`, for an answer with its own TTL. `head` is an index into `own_heads`.
     OwnHead {
         first: u32,
         count: u16,
@@ -106,7 +106,8 @@ impl Precomputed {
         self.drawn(number).is_some_and(Answer::is_alias)
     }
 
-    /// This answer, unless it is empty or its records only have to be copied.
+    /// The answer with this number, if its records have to be selected for each query. Returns `None` if it is empty,
+    /// or if its records can simply be copied.
     #[inline(always)]
     pub fn drawn(&self, number: u16) -> Option<&Answer> {
         match self {
@@ -115,7 +116,7 @@ impl Precomputed {
         }
     }
 
-    /// Selects at most `max_count` records for a query, by the number of earlier queries.
+    /// Selects at most `max_count` records of the answer with this number. `rotation` is the number of earlier queries.
     pub fn select(&self, number: u16, rotation: u64, max_count: usize) -> Selected<'_> {
         match (self.records(number, max_count), self) {
             (Some(records), _) => Selected::Copy(records.rotated(rotation)),
@@ -124,7 +125,7 @@ impl Precomputed {
         }
     }
 
-    /// The records of an answer before rotation, if they only have to be copied.
+    /// The records of the answer with this number, before rotation. Returns `None` if they cannot simply be copied.
     #[inline(always)]
     pub fn records(&self, number: u16, max_count: usize) -> Option<PrecomputedRecords<'_>> {
         match self {
@@ -135,6 +136,7 @@ impl Precomputed {
 }
 
 impl Inline {
+    /// Returns `None` if the answers do not fit, or if one of them is drawn or has its own TTL.
     fn new(record: RecordHead, slots: &[Slot], data: &[u8]) -> Option<Self> {
         let mut inline = Self {
             record,
@@ -163,7 +165,7 @@ impl Inline {
     fn records(&self, number: usize, max_count: usize) -> Option<PrecomputedRecords<'_>> {
         let first = self.bounds[number];
         let end = self.bounds[number + 1];
-        let rotated = self.rotated >> number & 1 == 1;
+        let rotated = (self.rotated >> number) & 1 == 1;
         PrecomputedRecords::new(
             &self.record,
             &self.data,
@@ -225,7 +227,7 @@ impl Builder {
             self.add_drawn(answer);
         } else if answer.is_empty() && answer.negative().is_none() {
             self.slots.push(Slot::Data {
-                first: self.records(),
+                first: self.record_count(),
                 count: 0,
                 rotated: false,
             });
@@ -239,7 +241,7 @@ impl Builder {
         self.drawn.push(answer);
     }
 
-    /// Adds an answer whose records only have to be copied. Returns nothing, and adds nothing, for other answers.
+    /// Adds an answer whose records only have to be copied. Returns `None`, and adds nothing, for other answers.
     fn add_if_simple(&mut self, answer: &Answer) -> Option<()> {
         let (group, rotated) = answer.simple()?;
         let first = group.records.iter().next()?;
@@ -251,7 +253,7 @@ impl Builder {
         self.add_uniform(*head, rotated, rdatas)
     }
 
-    /// Adds an answer whose records have the same head, and data of the same length. Returns nothing, and
+    /// Adds an answer whose records have the same head, and data of the same length. Returns `None`, and
     /// adds nothing, if the data is empty, or if earlier answers have data of another length.
     pub fn add_uniform<'r>(
         &mut self,
@@ -265,11 +267,11 @@ impl Builder {
         if data_length(&record) != data_length(&self.record) || data_length(&record) == 0 {
             return None;
         }
-        let first = self.records();
+        let first = self.record_count();
         for rdata in rdatas {
             self.data.extend_from_slice(rdata);
         }
-        let count = self.records() - first;
+        let count = self.record_count() - first;
         if record == self.record {
             self.slots.push(Slot::Data {
                 first,
@@ -277,7 +279,7 @@ impl Builder {
                 rotated,
             });
         } else {
-            // The format has 16 bits for the number of answers, and for the number of records in a list.
+            // The casts lose nothing: the snapshot format has only 16 bits for the numbers of answers and of records.
             self.slots.push(Slot::OwnHead {
                 first,
                 count: count as u16,
@@ -289,7 +291,8 @@ impl Builder {
         Some(())
     }
 
-    /// Finishes the name, whose answers are of this record type.
+    /// Returns the answers that were added, which have the record type `kind`, and resets the builder for the
+    /// next name.
     pub fn take(&mut self, kind: u16) -> Precomputed {
         // The head begins with the type. It is still unset if no answer has records to copy.
         self.record[..2].copy_from_slice(&kind.to_be_bytes());
@@ -310,7 +313,7 @@ impl Builder {
     }
 
     /// The number of records so far.
-    fn records(&self) -> u32 {
+    fn record_count(&self) -> u32 {
         (self.data.len() / data_length(&self.record).max(1)) as u32
     }
 }

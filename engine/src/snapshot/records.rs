@@ -12,7 +12,8 @@ pub struct Records {
 }
 
 impl Records {
-    /// Returns an error for data longer than 65,535 bytes, and for more than 65,535 records.
+    /// Builds one record from each of `rdatas`. Fails if one is longer than 65,535 bytes, or if there are
+    /// more than 65,535.
     pub fn new<'a>(kind: u16, ttl: u32, rdatas: impl Iterator<Item = &'a [u8]>) -> Result<Self, Unreadable> {
         let mut bytes = Vec::new();
         let mut count = 0u16;
@@ -38,7 +39,7 @@ impl Records {
         split_records(&self.bytes)
     }
 
-    /// The data of all records without their heads. Returns nothing unless all have the same length.
+    /// The data of all records, joined without their heads. Returns `None` if the records differ in length.
     pub(super) fn uniform_data(&self) -> Option<Box<[u8]>> {
         let length = self.iter().next()?.len();
         let is_uniform = self.iter().all(|record| record.len() == length);
@@ -52,6 +53,7 @@ impl Records {
             let mut copy = record.to_vec();
             if let Some(head) = copy.first_chunk_mut() {
                 let ttl = record_ttl(head).min(max_ttl);
+                // The TTL follows the type and the class.
                 head[4..8].copy_from_slice(&ttl.to_be_bytes());
             }
             copy
@@ -69,7 +71,7 @@ pub(super) fn split_records(mut rest: &[u8]) -> impl Iterator<Item = &[u8]> {
     })
 }
 
-/// Type, class, TTL, and length of the data.
+/// The head of a record: its type, the class IN, its TTL, and the length of its data.
 pub fn record_head(kind: u16, ttl: u32, length: u16) -> RecordHead {
     let mut head = RecordHead::default();
     head[..2].copy_from_slice(&kind.to_be_bytes());

@@ -1,4 +1,4 @@
-//! A part of a hash map: an array of entries, and buckets that refer to them.
+//! A shard, which is one part of the hash map `Names`: an array of entries, and buckets that refer to them.
 
 use std::sync::Arc;
 use std::{mem, slice};
@@ -13,7 +13,7 @@ const MAX_INLINE_NAME_LENGTH: usize = 2 * CHUNK_LENGTH;
 /// The number of bytes of a name that are compared at once.
 const CHUNK_LENGTH: usize = 16;
 
-/// The index of an entry and a few bits of its hash, so that other entries are rarely compared.
+/// The index of an entry, and a few bits of its hash. These bits rule out most wrong entries without reading them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct Bucket(u32);
 
@@ -67,7 +67,7 @@ impl<V> Entry<V> {
         NameHash::of(&self.name)
     }
 
-    /// The value, if the entry belongs to `name`, in any case.
+    /// The value, if this is the entry of `name`. Upper and lower case are treated as equal.
     #[inline(always)]
     pub fn get(&self, name: &[u8]) -> Option<&V> {
         match &self.value {
@@ -81,7 +81,7 @@ impl<V> Entry<V> {
     }
 }
 
-/// Whether `name`, in any case, equals `stored`, which is in lower case.
+/// Whether `name` equals `stored`, ignoring case. `stored` is already in lower case.
 ///
 /// For most names it is enough to compare the first 16 bytes and the last 16, which may overlap. The length
 /// bytes of labels are below 64, so the conversion to lower case does not change them.
@@ -98,10 +98,10 @@ fn matches(stored: &[u8], name: &[u8]) -> bool {
     }
 }
 
-/// A part of the names.
+/// The names whose hash selects this shard, with their values.
 #[derive(Debug)]
 pub struct Shard<V> {
-    /// The number of buckets is a power of two, and at most three eighths are in use; empty without names.
+    /// The number of buckets is a power of two, and at most three eighths are in use. A new shard has no buckets.
     buckets: Arc<[Bucket]>,
     /// Entries in use come first.
     entries: Arc<[Entry<V>]>,
@@ -234,7 +234,7 @@ impl<V: Clone> Shard<V> {
     }
 }
 
-/// The buckets for these entries: so many that at most three eighths are in use when all entries are taken.
+/// Builds the buckets for `entries`. At most three eighths of them are in use, even after all free entries are filled.
 fn buckets<V>(entries: &[Entry<V>]) -> Arc<[Bucket]> {
     let mut buckets = vec![Bucket::FREE; (entries.len() * 8 / 3 + 1).next_power_of_two()];
     for (number, entry) in entries.iter().take_while(|entry| entry.is_taken()).enumerate() {

@@ -32,14 +32,14 @@ pub struct Steered {
     plan: Arc<Plan>,
     /// The index of its first counter.
     first_counter: u32,
-    /// Whether zone data cannot change the answer.
+    /// Caches whether a delegation, a DNAME or DNSSEC changes the answer.
     unaffected_by_zones: CachedCheck,
     answers: Precomputed,
 }
 
 impl Steered {
-    /// Returns an error if the plan refers to other answers, or if queries for the type cannot be answered. Counters
-    /// are assigned later.
+    /// Combines a plan with its answers. Fails if the plan refers to an answer that is missing, or if the record type
+    /// cannot be queried. Counters are assigned later, with `set_counters`.
     pub fn new(plan: Arc<Plan>, answers: Precomputed) -> Result<Self, Unreadable> {
         let kind = answers.kind();
         if Refusal::of_kind(kind).is_some() {
@@ -104,7 +104,7 @@ impl Steered {
         self.plan.find_among(address, candidates)
     }
 
-    /// Whether there are no records: then the name is treated as not steered.
+    /// Whether the matched answer has no records. The name is then treated as not steered for this client.
     pub fn is_empty(&self, matched: Match) -> bool {
         self.answers.is_empty(matched.answer)
     }
@@ -134,23 +134,23 @@ impl Steered {
         })
     }
 
-    /// The index of the counter for this line.
+    /// The index of the counter for the matched line.
     pub fn counter_of(&self, matched: Match) -> u32 {
         self.first_counter.saturating_add(u32::from(matched.line))
     }
 
-    /// Selects records for a query, by the number of earlier queries.
+    /// Selects the records of the matched answer. `rotation` is the number of earlier queries.
     pub fn select(&self, matched: Match, rotation: u64) -> Selected<'_> {
         self.answers.select(matched.answer, rotation, self.max_records())
     }
 
-    /// The records before rotation, if they only have to be copied.
+    /// The records of the matched answer, before rotation. Returns `None` if they cannot simply be copied.
     #[inline(always)]
     pub fn precomputed(&self, matched: Match) -> Option<PrecomputedRecords<'_>> {
         self.answers.records(matched.answer, self.max_records())
     }
 
-    /// The answer, unless it is empty or its records only have to be copied.
+    /// The matched answer, if its records have to be selected for each query; see `Precomputed::drawn`.
     #[inline(always)]
     pub fn drawn(&self, matched: Match) -> Option<&Answer> {
         self.answers.drawn(matched.answer)
@@ -223,7 +223,7 @@ impl SteeredNode {
         }
     }
 
-    /// All data by type, in a defined order.
+    /// The data of all types, in ascending order of type.
     pub fn iter(&self) -> impl Iterator<Item = &Steered> {
         self.entries.iter()
     }
@@ -296,7 +296,7 @@ impl SteeredNames {
         }
     }
 
-    /// Counts a new name at the node above it. Creates the nodes above that do not exist yet.
+    /// Counts the new name `name` as a child of its parent. Missing ancestors are created, each with one child.
     fn count_child(&mut self, name: &[u8]) {
         let mut current = name;
         while let Some(above) = parent(current) {

@@ -1,9 +1,10 @@
 //! Sticky answers: draws one member of a list by the client's network, with weighted rendezvous hashing.
 //!
-//! Each member has a key. A hash of key and network gives it a time, which is exponentially distributed and divided by
-//! its weight. The shortest time wins. So a member wins for a share of all networks that is proportional to its
-//! weight, and its time does not depend on the other members: if one of them is removed, only the networks for which
-//! it had won get another member.
+//! The members run a race for each network. A hash of the member's key and the network gives the member a time, which
+//! is exponentially distributed, and is divided by the member's weight. The shortest time wins.
+//!
+//! So a member wins for a share of all networks that is proportional to its weight. Its time does not depend on the
+//! other members: if one of them is removed, only the networks for which that one had won get another member.
 //!
 //! Only integers are used, so all machines agree. `trunkline/steering/sticky.py` computes the same for explanations.
 //! Any change of a constant moves clients, and makes nodes disagree during an upgrade.

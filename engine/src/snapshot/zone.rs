@@ -15,7 +15,7 @@ use crate::wire::record::record_ttl;
 pub struct RecordSet {
     /// The type.
     pub kind: u16,
-    /// At least one.
+    /// The records; never empty.
     pub records: Records,
 }
 
@@ -23,7 +23,7 @@ pub struct RecordSet {
 #[derive(Debug, Clone, Default)]
 pub struct Node {
     sets: Box<[RecordSet]>,
-    /// The number of existing names that are one label longer.
+    /// The number of names directly below this one.
     child_count: u32,
 }
 
@@ -39,7 +39,7 @@ impl Node {
         self.sets.iter().map(|set| set.kind)
     }
 
-    /// The first record set that has none of these types.
+    /// The first record set whose type is not in `kinds`. It answers a query of type ANY.
     pub fn any_but(&self, kinds: &[u16]) -> Option<&RecordSet> {
         self.sets.iter().find(|set| !kinds.contains(&set.kind))
     }
@@ -60,7 +60,7 @@ pub struct Zone {
 }
 
 impl Zone {
-    /// Returns an error without a SOA record at the origin, and for names outside the zone.
+    /// Builds a zone. Fails if the origin has no SOA record, or if a name is outside the zone.
     pub fn new(origin: &[u8], names: ZoneNames) -> Result<Self, Unreadable> {
         let mut zone = Self {
             origin: origin.into(),
@@ -73,10 +73,10 @@ impl Zone {
         for (name, sets) in names {
             zone.put(name, sets)?;
         }
-        zone.with_soa()
+        zone.with_negative_soa_updated()
     }
 
-    /// A copy with other record sets at these names. A name without any record set is removed.
+    /// A copy of the zone in which these names have the given record sets. A name with an empty list is removed.
     pub fn with_names(&self, names: ZoneNames) -> Result<Self, Unreadable> {
         let mut zone = self.clone();
         for (name, sets) in names {
@@ -86,12 +86,13 @@ impl Zone {
                 zone.put(name, sets)?
             }
         }
-        zone.with_soa()
+        zone.with_negative_soa_updated()
     }
 
-    fn with_soa(mut self) -> Result<Self, Unreadable> {
-        let soa = self.nodes.get(&self.origin).and_then(|node| node.find(kind::SOA));
-        self.soa_for_negatives = soa_with_negative_ttl(soa.and_then(|soa| soa.iter().next()))?;
+    fn with_negative_soa_updated(mut self) -> Result<Self, Unreadable> {
+        let soa_set = self.nodes.get(&self.origin).and_then(|node| node.find(kind::SOA));
+        let soa_record = soa_set.and_then(|records| records.iter().next());
+        self.soa_for_negatives = soa_with_negative_ttl(soa_record)?;
         Ok(self)
     }
 
@@ -129,7 +130,8 @@ impl Zone {
         }
     }
 
-    /// Removes the records of a name, and the names that exist only because of it.
+    /// Removes the records of `name`. The name and its ancestors are removed too, as far as they have neither records
+    /// nor children.
     fn remove(&mut self, name: &[u8]) {
         if let Some(node) = self.nodes.get_mut(name) {
             node.sets = Box::default();
@@ -184,10 +186,10 @@ impl Zone {
         if !self.has_dnames {
             return None;
         }
-        let mut above = self
+        let mut ancestors = self
             .nodes_down_to(name)
             .filter(|(owner, _)| owner.len() < name.len());
-        above.find_map(|(owner, node)| Some((owner, node.find(kind::DNAME)?)))
+        ancestors.find_map(|(owner, node)| Some((owner, node.find(kind::DNAME)?)))
     }
 
     /// The existing names from the origin down to `name`.
@@ -196,7 +198,8 @@ impl Zone {
     }
 }
 
-/// The SOA record, with the lower of its own TTL and its minimum field.
+/// The SOA record for negative answers. Its TTL is the lower of the record's own TTL and its MINIMUM field, which is
+/// the last four bytes of the data.
 fn soa_with_negative_ttl(soa: Option<&[u8]>) -> Result<Records, Unreadable> {
     let missing = || Unreadable::new("a zone has no SOA at its origin");
     let soa = soa.ok_or_else(missing)?;
@@ -235,8 +238,8 @@ mod tests {
         let (low, high): (&[u8], &[u8]) = (b"\x01d\x01c\x01b\x01a\x00", b"\x01b\x01a\x00");
         let middle: &[u8] = b"\x01c\x01b\x01a\x00";
         let txt = || vec![set(kind::TXT, b"\x01x")];
-        let only = Zone::new(ORIGIN, vec![(ORIGIN, vec![set(kind::SOA, &[0; 22])])]).unwrap();
-        let with_low = only.with_names(vec![(low, txt())]).unwrap();
+        let apex_only = Zone::new(ORIGIN, vec![(ORIGIN, vec![set(kind::SOA, &[0; 22])])]).unwrap();
+        let with_low = apex_only.with_names(vec![(low, txt())]).unwrap();
         assert!(with_low
             .node(middle)
             .is_some_and(|node| node.kinds().count() == 0));
@@ -249,12 +252,12 @@ mod tests {
         );
         assert_eq!(
             names(&with_low.with_names(vec![(low, vec![])]).unwrap()),
-            names(&only)
+            names(&apex_only)
         );
         assert_eq!(
             names(&with_low.with_names(vec![(middle, vec![])]).unwrap()),
             names(&with_low)
         );
-        assert!(only.with_names(vec![(ORIGIN, vec![])]).is_err());
+        assert!(apex_only.with_names(vec![(ORIGIN, vec![])]).is_err());
     }
 }

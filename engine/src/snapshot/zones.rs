@@ -45,11 +45,12 @@ impl Zones {
         self.by_origin.get(origin).map(Arc::as_ref)
     }
 
-    /// Sets the keys of a zone. The zone must have been put by the current change, so that no snapshot shares it.
+    /// Sets the DNSSEC keys of a zone. The current change must have added the zone with `put`, because a zone that an
+    /// earlier snapshot shares cannot be modified.
     pub fn sign(&mut self, origin: &[u8], keys: Box<[SigningKey]>) -> Result<(), Unreadable> {
         let zone = self.by_origin.get_mut(origin).and_then(Arc::get_mut);
-        let unknown = || Unreadable::new("it has keys of a zone that is not in the message");
-        zone.ok_or_else(unknown)?.set_keys(keys);
+        let no_such_zone = || Unreadable::new("it has keys of a zone that is not in the message");
+        zone.ok_or_else(no_such_zone)?.set_keys(keys);
         Ok(())
     }
 
@@ -64,8 +65,8 @@ impl Zones {
 
     fn count_zone(&mut self, origin: &[u8], change: i32) {
         for name in self_and_ancestors(origin) {
-            let before = self.zone_counts.get(name).copied().unwrap_or(0);
-            match before.saturating_add_signed(change) {
+            let old_count = self.zone_counts.get(name).copied().unwrap_or(0);
+            match old_count.saturating_add_signed(change) {
                 0 => self.zone_counts.remove(name),
                 count => self.zone_counts.put(name, count),
             }
@@ -97,7 +98,7 @@ impl Zones {
             return Effect::Other;
         };
         let name = name.as_wire();
-        // The zone that answers for DS records does not depend on the name alone.
+        // DS queries always get `Other`: at the origin of a zone, they are answered from the parent zone.
         match self.above(name).filter(|_| kind != kind::DS) {
             Some(zone) if zone.cut_above(name).is_some() || zone.dname_above(name).is_some() => Effect::Other,
             Some(zone) if zone.keys().is_empty() => Effect::None,
@@ -114,20 +115,23 @@ pub enum Effect {
     None,
     /// Clients that want signatures get them.
     Signed,
-    /// A delegation or a DNAME applies to it, or it is in no zone.
+    /// A delegation or a DNAME applies to the name, the name is in no zone, or the type is DS.
     Other,
 }
 
-/// Remembers the `Effect` of the zones on one steered name, so that it is rarely looked up. The number is the
-/// version of the zones for which the effect was `None`, or that version with the bit `SIGNED`. `Other` is
-/// not remembered.
+/// Caches the `Effect` of the zones on one steered name, so that it is rarely looked up. The number is:
+///
+/// - for `Effect::None`, the version of the zones at the time of the lookup
+/// - for `Effect::Signed`, that version with the bit `SIGNED`
+///
+/// `Effect::Other` is not cached.
 ///
 /// This is only a cache: without it, the result is the same.
 #[derive(Debug)]
 pub struct CachedCheck(AtomicU32);
 
 impl CachedCheck {
-    /// Nothing is remembered yet. No zones have this version.
+    /// The number before the first lookup. It never matches, because versions of `Zones` start above it.
     const NEVER: u32 = 0;
     /// Added to the version if the zone is signed.
     const SIGNED: u32 = 1 << 31;
@@ -148,14 +152,14 @@ impl CachedCheck {
         zones: &Zones,
         look_up: impl FnOnce(Option<Effect>) -> (Effect, bool),
     ) -> bool {
-        let signed = zones.version | Self::SIGNED;
-        let is_signed = self.0.load(Ordering::Relaxed) == signed;
-        let (version, holds) = match look_up(is_signed.then_some(Effect::Signed)) {
+        let signed_version = zones.version | Self::SIGNED;
+        let is_signed = self.0.load(Ordering::Relaxed) == signed_version;
+        let (value_to_cache, holds) = match look_up(is_signed.then_some(Effect::Signed)) {
             (Effect::None, _) => (zones.version, true),
-            (Effect::Signed, dnssec_ok) => (signed, !dnssec_ok),
+            (Effect::Signed, dnssec_ok) => (signed_version, !dnssec_ok),
             (Effect::Other, _) => return false,
         };
-        self.0.store(version, Ordering::Relaxed);
+        self.0.store(value_to_cache, Ordering::Relaxed);
         holds
     }
 }

@@ -33,7 +33,7 @@ pub struct Edns<'m> {
 }
 
 impl<'m> Edns<'m> {
-    /// Reads an OPT record. Its class and TTL fields have special meanings.
+    /// Reads an OPT record. Its class field holds the payload size, and its TTL field the version and the flags.
     #[inline(always)]
     pub fn read(class: u16, ttl: [u8; 4], rdata: &'m [u8]) -> Self {
         let [_extended_code, version, flags, _] = ttl;
@@ -89,14 +89,14 @@ impl<'m> Edns<'m> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Subnet {
     family: u16,
-    /// The prefix length; 0 means that the subnet must not be used.
+    /// The prefix length. 0 is an "empty" subnet: the client asks that no subnet be used for the answer.
     pub prefix: u8,
     /// The first address of the network.
     pub address: Ip,
 }
 
 impl Subnet {
-    /// The largest length of the option in bytes: 8 for code, length, family, prefix and scope, and an IPv6
+    /// The largest length of the option in bytes: 8 for code, length, family, prefix and scope, and 16 for an IPv6
     /// address.
     pub const MAX_LENGTH: usize = 8 + 16;
 
@@ -134,8 +134,8 @@ impl Subnet {
         let [code_high, code_low] = option::CLIENT_SUBNET.to_be_bytes();
         let [family_high, family_low] = self.family.to_be_bytes();
         let scope = if self.prefix == 0 { 0 } else { scope };
-        // The length without the four bytes of code and length. An address has at most 16 bytes, so it is
-        // below 256.
+        // The option's data excludes the four bytes of code and length. It has at most 20 bytes, so the high byte of
+        // its length is 0.
         let data_length = self.length() as u8 - 4;
         let head = [
             code_high,
@@ -147,17 +147,18 @@ impl Subnet {
             self.prefix,
             scope,
         ];
-        let mut whole = [0; Self::MAX_LENGTH];
-        whole[..8].copy_from_slice(&head);
+        let mut bytes = [0; Self::MAX_LENGTH];
+        bytes[..8].copy_from_slice(&head);
         match self.address.family() {
-            Family::V4(address) => whole[8..12].copy_from_slice(&address.to_be_bytes()),
-            Family::V6(address) => whole[8..].copy_from_slice(&address.to_be_bytes()),
+            Family::V4(address) => bytes[8..12].copy_from_slice(&address.to_be_bytes()),
+            Family::V6(address) => bytes[8..].copy_from_slice(&address.to_be_bytes()),
         }
-        whole
+        bytes
     }
 }
 
-/// Pads the address with zeros. It must have exactly the octets that `prefix` needs, and no bits after it.
+/// Pads the address of a client subnet with zeros to `N` bytes. It is malformed unless it has exactly the octets that
+/// `prefix` needs, and all bits after the prefix are zero.
 fn padded<const N: usize>(octets: &[u8], prefix: u8) -> Result<[u8; N], Malformed> {
     if octets.len() != usize::from(prefix).div_ceil(8) || octets.len() > N {
         return Err(Malformed);

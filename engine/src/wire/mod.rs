@@ -74,7 +74,7 @@ pub const CLASS_IN: u16 = 1;
 /// The class for queries about the server itself (RFC 4892).
 pub const CLASS_CH: u16 = 3;
 
-/// The 16-bit number at `at`; nothing after the end.
+/// The big-endian 16-bit number at the offset `at`; `None` if `bytes` is too short.
 pub fn u16_at(bytes: &[u8], at: usize) -> Option<u16> {
     let pair = bytes.get(at..at.checked_add(2)?)?;
     Some(u16::from_be_bytes([pair[0], pair[1]]))

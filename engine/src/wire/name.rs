@@ -24,12 +24,12 @@ impl Name {
         bytes: [0; MAX_NAME_LENGTH],
     };
 
-    /// Reads the name at `at`, and returns the offset after it. Compression pointers are malformed here.
+    /// Reads the name at `at`, and returns it with the offset after it. A compressed name is rejected as malformed.
     pub fn read(message: &[u8], at: usize) -> Result<(Self, usize), Malformed> {
-        let end = end_of_plain(message, at)?;
+        let end = end_of_uncompressed(message, at)?;
         let mut name = Self::ROOT;
         name.length = u8::try_from(end - at).map_err(|_| Malformed)?;
-        // The length bytes of labels are at most 63, so they are no letters and stay unchanged.
+        // The length bytes of labels are at most 63, so they are not letters and stay unchanged.
         for (target, source) in name.bytes.iter_mut().zip(&message[at..end]) {
             *target = source.to_ascii_lowercase();
         }
@@ -44,12 +44,12 @@ impl Name {
         }
     }
 
-    /// `*.` below `parent` (RFC 4592); nothing if that is too long for a name.
+    /// The wildcard `*.parent` (RFC 4592); `None` if that is too long for a name.
     pub fn wildcard_under(parent: &[u8]) -> Option<Self> {
         Self::joined(b"\x01*", parent)
     }
 
-    /// Puts the labels `front` before the name `back`; nothing if that is too long for a name.
+    /// Puts the labels `front` before the name `back`; `None` if that is too long for a name.
     pub fn joined(front: &[u8], back: &[u8]) -> Option<Self> {
         let length = front.len() + back.len();
         let mut bytes = [0; MAX_NAME_LENGTH];
@@ -67,11 +67,11 @@ impl Name {
     }
 }
 
-/// The name without its first label; nothing for the root.
+/// The name without its first label; `None` for the root.
 pub fn parent(name: &[u8]) -> Option<&[u8]> {
     match name.first() {
         None | Some(0) => None,
-        Some(&label) => name.get(usize::from(label) + 1..),
+        Some(&label_length) => name.get(usize::from(label_length) + 1..),
     }
 }
 
@@ -82,7 +82,7 @@ pub fn self_and_ancestors(name: &[u8]) -> impl Iterator<Item = &[u8]> {
 
 /// The names from `ancestor` down to `name`, which must be equal to it or below it.
 ///
-/// If a name does not exist, none below it does. So a search from above can stop there.
+/// If a name does not exist, no name below it does. So a search in this order can stop at the first missing name.
 pub fn down_from<'n>(ancestor: &[u8], name: &'n [u8]) -> impl Iterator<Item = &'n [u8]> {
     let mut starts = [0u8; MAX_LABELS];
     let mut count = 0;
@@ -108,7 +108,7 @@ pub fn skip(message: &[u8], at: usize) -> Result<usize, Malformed> {
     loop {
         match *message.get(position).ok_or(Malformed)? {
             0 => return Ok(position + 1),
-            label @ 1..=MAX_LABEL_LENGTH => position += usize::from(label) + 1,
+            label_length @ 1..=MAX_LABEL_LENGTH => position += usize::from(label_length) + 1,
             high @ 0xC0.. => {
                 // A pointer has the two highest bits set. Its other 14 bits are the offset.
                 let low = *message.get(position + 1).ok_or(Malformed)?;
@@ -127,16 +127,16 @@ pub fn skip(message: &[u8], at: usize) -> Result<usize, Malformed> {
     }
 }
 
-/// The offset after the name at `at`. Compression pointers are malformed here.
+/// The offset after the name at `at`. A compressed name is rejected as malformed.
 #[inline(always)]
-fn end_of_plain(message: &[u8], at: usize) -> Result<usize, Malformed> {
+fn end_of_uncompressed(message: &[u8], at: usize) -> Result<usize, Malformed> {
     let rest = message.get(at..).ok_or(Malformed)?;
     let window = rest.get(..MAX_NAME_LENGTH).unwrap_or(rest);
     let mut position = 0;
     loop {
         match *window.get(position).ok_or(Malformed)? {
             0 => return Ok(at + position + 1),
-            label @ 1..=MAX_LABEL_LENGTH => position += usize::from(label) + 1,
+            label_length @ 1..=MAX_LABEL_LENGTH => position += usize::from(label_length) + 1,
             _ => return Err(Malformed),
         }
     }

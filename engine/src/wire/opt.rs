@@ -21,7 +21,7 @@ pub struct ExtendedError {
 /// The values of the EDNS options that the query asks for.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct OptionValues<'a> {
-    /// Client part and server part.
+    /// The cookie, with its client part and its server part.
     pub cookie: Option<[u8; COOKIE_LENGTH]>,
     /// The idle timeout of the connection in tenths of a second.
     pub keepalive: Option<u16>,
@@ -63,15 +63,15 @@ impl Opt<'_> {
         let [kind_high, kind_low] = kind::OPT.to_be_bytes();
         let [payload_high, payload_low] = MAX_UDP_PAYLOAD.to_be_bytes();
         // Most OPT records consist of only the head and a client subnet, so these are written in one piece.
-        let mut front = [0; OPT_HEAD_LENGTH + Subnet::MAX_LENGTH];
-        let mut length = 0;
+        let mut head_and_subnet = [0; OPT_HEAD_LENGTH + Subnet::MAX_LENGTH];
+        let mut subnet_length = 0;
         if let Some(subnet) = &self.edns.subnet {
-            length = subnet.length();
-            front[OPT_HEAD_LENGTH..].copy_from_slice(&subnet.option(self.scope));
+            subnet_length = subnet.length();
+            head_and_subnet[OPT_HEAD_LENGTH..].copy_from_slice(&subnet.option(self.scope));
         }
         // The root as owner, type, payload size, upper bits of the response code, version, flags, and data
         // length.
-        front[..OPT_HEAD_LENGTH].copy_from_slice(&[
+        head_and_subnet[..OPT_HEAD_LENGTH].copy_from_slice(&[
             0,
             kind_high,
             kind_low,
@@ -82,13 +82,13 @@ impl Opt<'_> {
             flags,
             0,
             0,
-            length as u8,
+            subnet_length as u8,
         ]);
-        out.extend_from_slice(&front[..OPT_HEAD_LENGTH + length]);
+        out.extend_from_slice(&head_and_subnet[..OPT_HEAD_LENGTH + subnet_length]);
         if !self.has_other_options() {
             return;
         }
-        let start = out.len() - length;
+        let options_at = out.len() - subnet_length;
         if let Some(cookie) = &self.values.cookie {
             add_option(out, option::COOKIE, &[cookie]);
         }
@@ -111,8 +111,8 @@ impl Opt<'_> {
             );
         }
         // Corrects the data length, which is in the two bytes before the options.
-        let length = (out.len() - start) as u16;
-        out[start - 2..start].copy_from_slice(&length.to_be_bytes());
+        let options_length = (out.len() - options_at) as u16;
+        out[options_at - 2..options_at].copy_from_slice(&options_length.to_be_bytes());
     }
 
     /// Whether there are options besides the client subnet.

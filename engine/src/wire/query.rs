@@ -7,6 +7,7 @@ use crate::wire::record::record_end;
 use crate::wire::response::Section;
 use crate::wire::{kind, u16_at, RECORD_HEAD_LENGTH};
 
+/// The low byte of the type OPT, for matching bytes. Its high byte is 0.
 const OPT: u8 = kind::OPT as u8;
 
 /// The message header.
@@ -25,7 +26,7 @@ pub struct Header {
 }
 
 impl Header {
-    /// Returns nothing if the message is shorter than a header.
+    /// Returns `None` if the message is shorter than a header.
     #[inline(always)]
     pub fn read(message: &[u8]) -> Option<Self> {
         // The third byte has, from its highest bit: QR, four bits of opcode, AA, TC and RD.
@@ -131,7 +132,7 @@ fn read_all_records(message: &[u8], counts: [u16; 4], at: usize) -> Result<Addit
     }
 }
 
-/// Reads the end of most queries: a single OPT record. Returns nothing for anything else.
+/// Reads `rest` if it is exactly one OPT record, as in most queries. Returns `None` for anything else.
 #[inline(always)]
 fn opt_alone(rest: &[u8]) -> Option<Edns<'_>> {
     // The first three bytes are the root as owner, and the type OPT.
@@ -145,6 +146,7 @@ fn opt_alone(rest: &[u8]) -> Option<Edns<'_>> {
 }
 
 struct Record<'a> {
+    /// The owner name is the root.
     at_root: bool,
     kind: u16,
     class: u16,

@@ -1,4 +1,4 @@
-//! The bytes of records: the head between owner name and data, and records that only have to be copied.
+//! Records as bytes: the head between owner name and data, and precomputed records that are copied into responses.
 
 use std::ops::Range;
 
@@ -18,20 +18,20 @@ pub fn record_ttl(head: &RecordHead) -> u32 {
     u32::from_be_bytes([head[4], head[5], head[6], head[7]])
 }
 
-/// The offset after the record whose head is at `head_at`; nothing if the message ends within the head.
+/// The offset after the record whose head is at `head_at`; `None` if the message ends within the head.
 pub fn record_end(message: &[u8], head_at: usize) -> Option<usize> {
     let data_at = head_at + RECORD_HEAD_LENGTH;
     let data_length = u16_at(message, data_at - 2)?;
     Some(data_at + usize::from(data_length))
 }
 
-/// Records with the same head and with data of the same length.
+/// Records that are ready to be copied into a response. They share one head, so their data has the same length.
 #[derive(Clone, Copy, Debug)]
 pub struct PrecomputedRecords<'a> {
     head: &'a RecordHead,
     /// The data of all records.
     data: &'a [u8],
-    /// The number of all records.
+    /// The number of records in `data`.
     total: usize,
     /// The order changes from query to query.
     rotates: bool,
@@ -43,7 +43,7 @@ pub struct PrecomputedRecords<'a> {
 
 impl<'a> PrecomputedRecords<'a> {
     /// The records of `data` with the indexes in `range`. At most `max_count` of them are written. Returns
-    /// nothing if the range is empty.
+    /// `None` if the range is empty.
     #[inline(always)]
     pub fn new(
         head: &'a RecordHead,
@@ -70,10 +70,11 @@ impl<'a> PrecomputedRecords<'a> {
         if !self.rotates || self.total == 1 {
             return self;
         }
-        // A division takes as long as twenty other instructions, so there is only one.
+        // A division takes as long as twenty other instructions. This is the only one: `rdatas` wraps around
+        // by subtracting.
         let first = match rotation as usize % self.total {
             0 => 0,
-            rotated => self.total - rotated,
+            shift => self.total - shift,
         };
         Self { first, ..self }
     }
@@ -84,13 +85,14 @@ impl<'a> PrecomputedRecords<'a> {
         self.count * (owner_length + self.head.len() + data_length(self.head))
     }
 
-    /// Writes the records to the start of `buffer`, and returns the rest of it.
+    /// Writes the records to the start of `buffer`, and returns the part of `buffer` after them.
     #[inline(always)]
     pub fn write<'o>(&self, owner: &[u8], buffer: &'o mut [u8]) -> &'o mut [u8] {
         let is_single_address = owner.len() == 2 && self.data.len() == 4 && self.total == 1;
         if is_single_address {
-            // Most answers are a single IPv4 address after a pointer. It is composed in a register: bytes that were
-            // just written one by one are slow to read as a whole.
+            // Most answers are a single IPv4 address with a compression pointer as its owner. These 16 bytes are
+            // composed in a register, because the CPU stalls when it loads a whole word from bytes that were just
+            // written one by one.
             let [h0, h1, h2, h3, h4, h5, h6, h7, h8, h9] = *self.head;
             let data = self.data;
             let record = u128::from_le_bytes([
@@ -116,10 +118,10 @@ impl<'a> PrecomputedRecords<'a> {
             data, total, first, ..
         } = *self;
         let length = data_length(self.head);
-        (first..first + self.count).map(move |number| {
+        (first..first + self.count).map(move |index| {
             // After the last record comes the first one.
-            let number = if number < total { number } else { number - total };
-            &data[number * length..][..length]
+            let index = if index < total { index } else { index - total };
+            &data[index * length..][..length]
         })
     }
 }

@@ -21,7 +21,7 @@ pub enum Section {
     Additional = 3,
 }
 
-/// The owner name of records. Most of them are already in the message.
+/// The owner name of records. Usually the name is already in the message, so a pointer is enough.
 #[derive(Clone, Copy, Debug)]
 pub enum Owner<'a> {
     /// A compression pointer.
@@ -31,7 +31,7 @@ pub enum Owner<'a> {
 }
 
 impl<'a> Owner<'a> {
-    /// The name at this offset. `name` is used if a pointer cannot reach it.
+    /// A pointer to the name at the offset `position`, or the full `name` if that offset is too large for a pointer.
     pub fn at(position: usize, name: &'a [u8]) -> Self {
         if position <= MAX_POINTER_OFFSET {
             // The two highest bits mark a pointer. The other 14 are the offset.
@@ -84,7 +84,7 @@ impl<'a> Response<'a> {
         }
     }
 
-    /// Adds a record set and returns its offset, or nothing if it does not fit.
+    /// Adds a record set and returns its offset, or `None` if it does not fit.
     ///
     /// Records are bytes with type, class, TTL, length and data. After a required record set did not fit, no further
     /// ones are added.
@@ -186,15 +186,15 @@ impl<'a> Response<'a> {
             | u8::from(self.truncated) << 1
             | u8::from(header.recursion_desired);
         // The header has the lower four bits of the code. The OPT record has the upper ones.
-        let first_half = u64::from(header.id) << 48
+        let first_eight_bytes = u64::from(header.id) << 48
             | u64::from(flags) << 40
             | u64::from(code & 0x0F) << 32
             | u64::from(questions) << 16
             | u64::from(answer);
-        if let Some(front) = self.out.first_chunk_mut::<QUESTION_AT>() {
-            front[..8].copy_from_slice(&first_half.to_be_bytes());
-            let second_half = u32::from(authority) << 16 | u32::from(additional);
-            front[8..].copy_from_slice(&second_half.to_be_bytes());
+        if let Some(header_bytes) = self.out.first_chunk_mut::<QUESTION_AT>() {
+            header_bytes[..8].copy_from_slice(&first_eight_bytes.to_be_bytes());
+            let last_four_bytes = u32::from(authority) << 16 | u32::from(additional);
+            header_bytes[8..].copy_from_slice(&last_four_bytes.to_be_bytes());
         }
     }
 }

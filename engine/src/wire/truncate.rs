@@ -9,7 +9,7 @@ const TRUNCATED: u8 = 0x02;
 
 /// Removes all records but the OPT record, sets TC, and returns the new length.
 pub fn truncate(response: &mut [u8]) -> usize {
-    let Some((question_end, opt_at)) = parts(response) else {
+    let Some((question_end, opt_at)) = question_end_and_opt_start(response) else {
         return 0;
     };
     let has_opt = opt_at < response.len();
@@ -21,8 +21,9 @@ pub fn truncate(response: &mut [u8]) -> usize {
     question_end + response.len() - opt_at
 }
 
-/// The end of the question, and the start of the OPT record. Without an OPT record, the latter is the end of the message.
-fn parts(response: &[u8]) -> Option<(usize, usize)> {
+/// Returns the offset after the question, and the offset of the OPT record. If there is no OPT record, the second value
+/// is the length of the message.
+fn question_end_and_opt_start(response: &[u8]) -> Option<(usize, usize)> {
     let mut at = QUESTION_AT;
     let question_count = u16_at(response, 4)?;
     if question_count > 0 {

@@ -24,17 +24,18 @@ pub const VLAN: u16 = 0x8100;
 pub const UDP: u8 = 17;
 const HOP_LIMIT: u8 = 64;
 
-/// Where the headers of a frame are. The methods must be given the frame that the envelope was made from.
+/// The positions of the headers in one frame. Always pass that same frame to the methods.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Envelope {
     ip_at: u8,
     is_ipv6: bool,
-    /// The sum of both IP addresses, which is the same for the response.
+    /// The part of the checksum that covers both IP addresses. Swapping the addresses for the response does
+    /// not change it.
     addresses: u16,
 }
 
 impl Envelope {
-    /// Finds the headers of a frame that the filter took, without checking them.
+    /// Finds the headers of a frame that the filter has accepted. `message` checks their lengths and checksums.
     #[inline(always)]
     pub fn of(frame: &[u8]) -> Option<Self> {
         // The Ethernet type is in the two bytes before the IP header, or before the content of a VLAN tag.
@@ -58,11 +59,11 @@ impl Envelope {
         })
     }
 
-    /// The message; nothing if a length or a checksum is wrong.
+    /// The message; `None` if a length or a checksum is wrong.
     #[inline(always)]
     pub fn message(self, frame: &[u8]) -> Option<&[u8]> {
         let packet = frame.get(self.ip_at.into()..)?;
-        let content = if self.is_ipv6 {
+        let ip_payload = if self.is_ipv6 {
             let version = *packet.first()? >> 4;
             if version != 6 {
                 return None;
@@ -78,14 +79,14 @@ impl Envelope {
             packet.get(IPV4_HEADER..total_length)?
         };
         // The UDP header has the length at offset 4, and the checksum at offset 6.
-        let length = u16_at(content, 4)?;
-        let datagram = content.get(..length.into())?;
+        let length = u16_at(ip_payload, 4)?;
+        let datagram = ip_payload.get(..length.into())?;
         let pseudo_header = self.pseudo_header(length);
         let is_intact = match u16_at(datagram, 6)?.swap_bytes() {
             // Only IPv4 permits a datagram without a checksum.
             0 => !self.is_ipv6,
-            // A sender on the same machine (veth, virtio) adds up only the pseudo header, and leaves the rest to a
-            // network card that the frame never passes.
+            // The second case is checksum offloading: a sender on the same machine (veth, virtio) sums only the pseudo
+            // header, and leaves the rest to a network card, which this frame never passes.
             checksum => fold(pseudo_header + sum(datagram)) == 0xFFFF || checksum == fold(pseudo_header),
         };
         datagram.get(UDP_HEADER..).filter(|_| is_intact)
@@ -130,7 +131,8 @@ impl Envelope {
         self.message_at() - usize::from(self.ip_at) + message.len()
     }
 
-    /// Exchanges source and destination. The VLAN tag stays, and the checksums remain right.
+    /// Turns the frame around by swapping source and destination in all headers. The VLAN tag stays, and the checksums
+    /// remain correct.
     #[inline(always)]
     pub fn turn(self, frame: &mut [u8]) {
         // The hardware addresses, the IP addresses, and the ports.
@@ -146,7 +148,8 @@ impl Envelope {
     /// Writes the message, and all fields of IP and UDP except addresses and ports. The frame must have room
     /// for the message. Returns the new length of the frame.
     ///
-    /// As with the engine's sockets, routers may fragment an IPv4 packet; `id` identifies it then.
+    /// Routers may fragment an IPv4 packet, as they may those from the engine's sockets. `id` is the packet's
+    /// identification field, by which the receiver joins the fragments.
     #[inline(always)]
     pub fn seal(self, frame: &mut [u8], message: &[u8], id: u16) -> usize {
         let length = (UDP_HEADER + message.len()) as u16;
@@ -160,14 +163,15 @@ impl Envelope {
             // length, id, and fragment (0). The next four are TTL, protocol and checksum.
             let version_and_header_length = 0x45;
             let total_length = (IPV4_HEADER as u16 + length).swap_bytes();
-            let start = version_and_header_length | u64::from(total_length) << 16 | u64::from(id) << 32;
+            let first_eight_bytes =
+                version_and_header_length | u64::from(total_length) << 16 | u64::from(id) << 32;
             let ttl_and_protocol = u16::from_le_bytes([HOP_LIMIT, UDP]);
-            let checksum = !fold(start + u64::from(ttl_and_protocol) + u64::from(self.addresses));
-            let rest = u32::from(ttl_and_protocol) | u32::from(checksum) << 16;
-            packet[..8].copy_from_slice(&start.to_le_bytes());
-            packet[8..12].copy_from_slice(&rest.to_le_bytes());
+            let checksum = !fold(first_eight_bytes + u64::from(ttl_and_protocol) + u64::from(self.addresses));
+            let next_four_bytes = u32::from(ttl_and_protocol) | u32::from(checksum) << 16;
+            packet[..8].copy_from_slice(&first_eight_bytes.to_le_bytes());
+            packet[8..12].copy_from_slice(&next_four_bytes.to_le_bytes());
         }
-        let (header, rest) = frame[self.udp_at()..].split_at_mut(UDP_HEADER);
+        let (header, message_space) = frame[self.udp_at()..].split_at_mut(UDP_HEADER);
         let ports = u32::from_le_bytes(array(header, 0));
         let total =
             self.pseudo_header(length) + u64::from(ports) + u64::from(length.swap_bytes()) + sum(message);
@@ -178,7 +182,7 @@ impl Envelope {
         };
         header[4..6].copy_from_slice(&length.to_be_bytes());
         header[6..].copy_from_slice(&checksum.to_le_bytes());
-        rest[..message.len()].copy_from_slice(message);
+        message_space[..message.len()].copy_from_slice(message);
         self.message_at() + message.len()
     }
 
@@ -220,25 +224,26 @@ fn sum(bytes: &[u8]) -> u64 {
     let words = bytes.chunks_exact(8);
     // The bytes after the last whole word, padded with zeros. If there are eight bytes or more in all, the
     // last eight are loaded at once, and the bytes that belong to a whole word are shifted out.
-    let rest = match (words.remainder(), bytes.last_chunk()) {
+    let remainder = match (words.remainder(), bytes.last_chunk()) {
         ([], _) => 0,
-        (rest, Some(last)) => u64::from_le_bytes(*last) >> (64 - 8 * rest.len()),
-        (rest, None) => rest
+        (remainder, Some(last)) => u64::from_le_bytes(*last) >> (64 - 8 * remainder.len()),
+        (remainder, None) => remainder
             .iter()
             .rev()
             .fold(0, |word, &byte| word << 8 | u64::from(byte)),
     };
-    let total = words.fold(u128::from(rest), |total, word| {
+    let total = words.fold(u128::from(remainder), |total, word| {
         total + u128::from(u64::from_le_bytes(array(word, 0)))
     });
-    // Adds the carries to the two 32-bit halves, so that the result is far below the limit of u64.
+    // Adds up the carries and the two 32-bit halves. The result is far below the limit of u64, so callers can add more.
     (total >> 64) as u64 + (total as u64 >> 32) + u64::from(total as u32)
 }
 
 /// Reduces a sum to 16 bits in ones' complement.
 #[inline(always)]
 fn fold(sum: u64) -> u16 {
-    // A number plus itself with swapped halves has the sum of both halves, with the carry, in its upper half.
+    // Adding a number to itself with swapped halves puts the sum of both halves, including the carry, into the upper
+    // half. The first line reduces 64 bits to 32 in this way, and the second 32 to 16.
     let half = (sum.wrapping_add(sum.rotate_left(32)) >> 32) as u32;
     (half.wrapping_add(half.rotate_left(16)) >> 16) as u16
 }

@@ -1,4 +1,5 @@
-//! The filter on an interface, which decides for each frame whether a queue gets it or the kernel.
+//! The filter on an interface. It decides for each frame whether it goes to an AF_XDP queue or to the
+//! kernel's network stack.
 
 use std::collections::HashSet;
 use std::io::{self, ErrorKind};
@@ -46,15 +47,15 @@ impl Destination {
     }
 }
 
-/// The XDP program on an interface. The kernel detaches it when the last process that has it drops it or ends, even by
-/// SIGKILL.
+/// The XDP program on an interface. It stays attached as long as any process has its descriptors. The kernel detaches
+/// it when the last of them closes the descriptors or ends, even by SIGKILL.
 pub struct Filter {
     link: OwnedFd,
     destinations: Map<{ key::LENGTH }>,
     sockets: Map<4>,
     /// The filter runs in the driver. Otherwise it runs in generic mode, after the kernel has allocated a buffer.
     pub is_native: bool,
-    /// Why the driver refused native mode, if this process tried it.
+    /// The error with which the driver refused native mode; `None` if it accepted, or if this process did not try.
     pub native_error: Option<io::Error>,
 }
 
@@ -67,11 +68,11 @@ impl Filter {
         let sockets = Map::create(SOCKET_MAP, queues).map_err(cannot("create a BPF map"))?;
         let code = instructions(destinations.as_raw_fd(), sockets.as_raw_fd());
         let program = load_program(&code).map_err(cannot("load the filter"))?;
-        let is_taken =
+        let has_other_program =
             |error: &io::Error| matches!(error.kind(), ErrorKind::ResourceBusy | ErrorKind::AlreadyExists);
         let mode = if native { NATIVE_MODE } else { GENERIC_MODE };
         let (link, native_error) = match link(&program, interface, mode) {
-            Err(error) if native && !is_taken(&error) => {
+            Err(error) if native && !has_other_program(&error) => {
                 (link(&program, interface, GENERIC_MODE), Some(error))
             }
             result => (result, None),
@@ -107,7 +108,7 @@ impl Filter {
 
     /// Makes the filter take frames for these destinations and no others. Only the first `MAX_DESTINATIONS` count.
     pub fn set_destinations(&self, destinations: &[Destination]) -> io::Result<()> {
-        let wanted: HashSet<_> = destinations
+        let wanted_keys: HashSet<_> = destinations
             .iter()
             .take(MAX_DESTINATIONS)
             .map(Destination::key)
@@ -115,11 +116,11 @@ impl Filter {
         let keys = successors(self.destinations.key_after(None), |key| {
             self.destinations.key_after(Some(key))
         });
-        let present: HashSet<_> = keys.collect();
-        for key in present.difference(&wanted) {
+        let current_keys: HashSet<_> = keys.collect();
+        for key in current_keys.difference(&wanted_keys) {
             self.destinations.remove(key);
         }
-        for key in wanted.difference(&present) {
+        for key in wanted_keys.difference(&current_keys) {
             self.destinations
                 .insert(key, 1)
                 .map_err(cannot("change a BPF map"))?;

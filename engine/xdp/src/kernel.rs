@@ -22,6 +22,8 @@ fn checked(returned: impl Into<c_long>) -> io::Result<c_int> {
     }
 }
 
+/// Takes ownership of the descriptor that a system call returned.
+///
 /// # Safety
 ///
 /// `returned` is the result of a call that opens a descriptor.
@@ -30,9 +32,11 @@ unsafe fn opened(returned: impl Into<c_long>) -> io::Result<OwnedFd> {
     checked(returned).map(|raw| unsafe { OwnedFd::from_raw_fd(raw) })
 }
 
+/// Runs a command of the `bpf` system call.
+///
 /// # Safety
 ///
-/// The addresses among the attributes refer to as many bytes as the command reads or writes there.
+/// Each attribute that is an address must point to as many bytes as the command reads or writes there.
 unsafe fn bpf(command: c_int, attributes: &[u64]) -> c_long {
     // SAFETY: the kernel treats attributes that are left out as zeros, and the commands used here change no
     // attribute.
@@ -160,7 +164,7 @@ pub fn memory_file() -> io::Result<File> {
 /// reports.
 pub fn lock(file: &File, command: c_int, kind: c_int, byte: u8) -> io::Result<c_int> {
     assert!(matches!(command, libc::F_SETLK | libc::F_GETLK));
-    // SAFETY: plain numbers, for which zero is a valid value, and which both commands expect.
+    // SAFETY: `flock` consists of plain numbers, for which zero is valid. Both commands expect a pointer to one.
     unsafe {
         let mut lock: libc::flock = zeroed();
         lock.l_type = kind as _;
@@ -186,7 +190,8 @@ impl Socket {
         self.set(ring, &entries)
     }
 
-    /// Lets the kernel receive into this memory and send from it. It keeps the pages as long as the socket exists.
+    /// Lets the kernel receive into this memory and send from it. The kernel keeps the pages as long as the
+    /// socket exists.
     pub fn register(&self, memory: &Mapping, frame_size: u32) -> io::Result<()> {
         let region = [memory.start as u64, memory.length as u64, pair(frame_size, 0), 0];
         self.set(libc::XDP_UMEM_REG, &region)
@@ -232,7 +237,7 @@ impl Socket {
         result.is_err_and(|error| matches!(error.raw_os_error(), Some(libc::EAGAIN | libc::EBUSY)))
     }
 
-    /// Tells the driver that it has frames to receive into again.
+    /// Tells the driver that there are free frames again, into which it can receive.
     pub fn wake_to_receive(&self) {
         // SAFETY: no buffer.
         unsafe { libc::recv(self.0.as_raw_fd(), null_mut(), 0, libc::MSG_DONTWAIT) };
@@ -241,14 +246,14 @@ impl Socket {
     /// Waits up to `milliseconds` (-1: no limit) until the socket or `other` is readable. Returns false if the socket has
     /// an error.
     pub fn wait(&self, other: Option<RawFd>, milliseconds: c_int) -> bool {
-        let mut wanted = [self.0.as_raw_fd(), other.unwrap_or(-1)].map(|fd| libc::pollfd {
+        let mut poll_entries = [self.0.as_raw_fd(), other.unwrap_or(-1)].map(|fd| libc::pollfd {
             fd,
             events: libc::POLLIN,
             revents: 0,
         });
-        // SAFETY: `wanted` has two elements.
-        unsafe { libc::poll(wanted.as_mut_ptr(), 2, milliseconds) };
-        let has_error = wanted[0].revents & !libc::POLLIN != 0;
+        // SAFETY: `poll_entries` has two elements.
+        unsafe { libc::poll(poll_entries.as_mut_ptr(), 2, milliseconds) };
+        let has_error = poll_entries[0].revents & !libc::POLLIN != 0;
         !has_error
     }
 }
@@ -277,7 +282,7 @@ impl Mapping {
         }
     }
 
-    /// A number that the kernel and this process use at the same time.
+    /// The number at the offset `at`, which the kernel and this process may use at the same time.
     #[inline(always)]
     pub fn shared(&self, at: usize) -> &AtomicU32 {
         assert!(at % 4 == 0 && at < self.length && 4 <= self.length - at);
@@ -285,7 +290,8 @@ impl Mapping {
         unsafe { AtomicU32::from_ptr(self.start.add(at).cast()) }
     }
 
-    /// A part that the other side has handed over, and does not use until it gets it back.
+    /// The `length` bytes at the offset `at`. Use only parts that the kernel has handed over through a ring: it does
+    /// not touch those until it gets them back.
     #[inline(always)]
     pub fn part(&mut self, at: usize, length: usize) -> &mut [u8] {
         assert!(at < self.length && length <= self.length - at);

@@ -12,8 +12,8 @@
 //!
 //! `kernel` has the system calls and the shared memory, and all unsafe code.
 //!
-//! Only attaching a filter and opening a queue need privileges. Both consist of file descriptors alone, so a process
-//! without privileges can inherit them, and they disappear with the last process that has them.
+//! Only attaching a filter and opening a queue need privileges. Afterwards, a filter or a queue is just a few file
+//! descriptors. So a process without privileges can inherit it, and it disappears with the last process that has them.
 
 mod envelope;
 mod filter;
@@ -31,7 +31,7 @@ pub use queue::{Frame, Queue, Rings, FRAME_COUNT, MAX_WAITING_FRAMES};
 /// not take over descriptors of another version.
 pub const LAYOUT: u32 = 1;
 
-/// Adds to an error what could not be done.
+/// Returns a function that puts "cannot `action`: " before the message of an error.
 fn cannot(action: &str) -> impl FnOnce(io::Error) -> io::Error + '_ {
     move |error| io::Error::new(error.kind(), format!("cannot {action}: {error}"))
 }

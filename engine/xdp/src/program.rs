@@ -13,11 +13,11 @@ use std::os::fd::RawFd;
 use crate::envelope::{ETHERNET, IPV4, IPV4_HEADER, IPV6, IPV6_HEADER, TAG, UDP, UDP_HEADER, VLAN};
 use crate::queue::MAX_FRAME_LENGTH;
 
-/// The layout of a key in the map of destinations. It begins with the hardware address.
+/// The offsets of the fields in a key of the map of destinations. The hardware address is at offset 0.
 pub mod key {
     /// The VLAN's number; 0 without a tag.
     pub const VLAN: usize = 6;
-    /// An IPv4 address is followed by zeros.
+    /// The IP address, in 16 bytes. An IPv4 address is followed by zeros.
     pub const ADDRESS: usize = 8;
     /// The UDP port.
     pub const PORT: usize = 24;
@@ -35,7 +35,7 @@ const REDIRECT_MAP: i32 = 51;
 /// The key's offset from the end of the stack.
 const KEY_AT: i16 = -32;
 
-// Registers. 1 to 3 are also the arguments of calls.
+// The registers of BPF. Registers 1 to 3 hold the arguments of calls, and appear below as plain numbers.
 const RESULT: u8 = 0;
 const VALUE: u8 = 4;
 const CONTEXT: u8 = 6;
@@ -71,7 +71,7 @@ enum Size {
     Eight = 0x18,
 }
 
-/// The program for these maps.
+/// The instructions of the filter. The arguments are the descriptors of its two maps.
 pub fn instructions(destinations: RawFd, sockets: RawFd) -> Vec<[u8; 8]> {
     let mut code = Code::default();
     // Register 1 is the context, an `xdp_md`: the frame's start at offset 0, its end at 4, and its queue at
@@ -86,6 +86,7 @@ pub fn instructions(destinations: RawFd, sockets: RawFd) -> Vec<[u8; 8]> {
     for at in (KEY_AT..0).step_by(8) {
         code.add(STORE_CONSTANT | Size::Eight as u8, STACK, 0, at, 0);
     }
+    // `copy` takes a size, an offset in the frame and an offset in the key.
     code.copy(Size::Four, 0, 0);
     code.copy(Size::Two, 4, 4);
     // The kernel gets frames whose source is a multicast hardware address.
@@ -95,25 +96,25 @@ pub fn instructions(destinations: RawFd, sockets: RawFd) -> Vec<[u8; 8]> {
     // The packet is checked at one of two offsets: without a VLAN tag, or after it. The tag's lower 12 bits
     // are the VLAN.
     code.load(Size::Two, ETHERNET - 2);
-    let tagged = code.jump(EQUAL, network_order(VLAN));
-    let mut complete = code.packet(ETHERNET).to_vec();
-    code.land(tagged);
+    let jump_if_tagged = code.jump(EQUAL, network_order(VLAN));
+    let mut jumps_to_lookup = code.packet(ETHERNET).to_vec();
+    code.land(jump_if_tagged);
     code.load(Size::Two, ETHERNET);
     code.add(AND, VALUE, 0, 0, network_order(0x0FFF));
     code.store(Size::Two, key::VLAN);
     code.load(Size::Two, ETHERNET + TAG - 2);
-    complete.extend(code.packet(ETHERNET + TAG));
+    jumps_to_lookup.extend(code.packet(ETHERNET + TAG));
 
     // The key is complete. The kernel gets the frame if the key is not among the destinations.
-    for jump in complete {
+    for jump in jumps_to_lookup {
         code.land(jump);
     }
     code.first_argument(destinations);
     code.add(MOVE | REGISTER, 2, STACK, 0, 0);
     code.add(ADD, 2, 0, 0, KEY_AT.into());
     code.add(CALL, 0, 0, 0, MAP_LOOKUP_ELEM);
-    let unknown = code.add(EQUAL, RESULT, 0, 0, 0);
-    code.passes.push(unknown);
+    let jump_if_not_found = code.add(EQUAL, RESULT, 0, 0, 0);
+    code.passes.push(jump_if_not_found);
     // Redirects the frame to the socket of its queue. The third argument is the result if there is no such
     // socket.
     code.first_argument(sockets);
@@ -144,18 +145,17 @@ struct Code {
 }
 
 impl Code {
-    /// Checks the packet at this offset, whose Ethernet type is in `VALUE`. Returns the jumps that are taken when the
-    /// key is complete.
+    /// Adds the checks for an IPv4 or IPv6 packet at the offset `at`. `VALUE` must hold the Ethernet type. Returns the
+    /// two jumps to the lookup of the destination, one for each IP version.
     fn packet(&mut self, at: usize) -> [usize; 2] {
-        let is_ipv6 = self.jump(EQUAL, network_order(IPV6));
+        let jump_if_ipv6 = self.jump(EQUAL, network_order(IPV6));
         self.pass_if(UNEQUAL, network_order(IPV4));
-        let after_ipv4 = self.ipv4(at);
-        self.land(is_ipv6);
-        [after_ipv4, self.ipv6(at)]
+        let jump_after_ipv4 = self.ipv4(at);
+        self.land(jump_if_ipv6);
+        [jump_after_ipv4, self.ipv6(at)]
     }
 
-    /// Checks an IPv4 packet, and copies its destination into the key. Returns the jump that is taken after
-    /// that.
+    /// Adds the checks for an IPv4 packet, and copies its destination into the key. Returns the jump to the lookup.
     fn ipv4(&mut self, at: usize) -> usize {
         self.pass_by_length(ABOVE, at + IPV4_HEADER + UDP_HEADER + DNS_HEADER);
         // Required: version 4 with a header of five words (0x45), no "more fragments" flag or fragment
@@ -175,8 +175,7 @@ impl Code {
         self.datagram(at + IPV4_HEADER, 4)
     }
 
-    /// Checks an IPv6 packet, and copies its destination into the key. Returns the jump that is taken after
-    /// that.
+    /// Adds the checks for an IPv6 packet, and copies its destination into the key. Returns the jump to the lookup.
     fn ipv6(&mut self, at: usize) -> usize {
         self.pass_by_length(ABOVE, at + IPV6_HEADER + UDP_HEADER + DNS_HEADER);
         // The next header must be UDP.
@@ -193,8 +192,8 @@ impl Code {
         self.datagram(at + IPV6_HEADER, 6)
     }
 
-    /// Checks the UDP and DNS headers, and completes the key with port and IP version. Returns the jump that
-    /// follows.
+    /// Adds the checks for the UDP and DNS headers, and completes the key with port and IP version. Returns the jump to
+    /// the lookup.
     fn datagram(&mut self, at: usize, version: i32) -> usize {
         // The source port must not be 0, and the four bits of the opcode (0x78) must be 0, which is QUERY.
         self.load(Size::Two, at);
@@ -207,7 +206,8 @@ impl Code {
         self.add(ALWAYS, 0, 0, 0, 0)
     }
 
-    /// Appends an instruction, and returns its index.
+    /// Appends an instruction, and returns its index. `to` and `from` are registers. Fields that the operation does not
+    /// use are 0.
     fn add(&mut self, operation: u8, to: u8, from: u8, offset: i16, constant: i32) -> usize {
         let registers = if cfg!(target_endian = "little") {
             from << 4 | to
@@ -253,7 +253,8 @@ impl Code {
         self.passes.push(jump);
     }
 
-    /// Leaves the frame to the kernel if `length`, compared with the frame's length, meets the condition.
+    /// Leaves the frame to the kernel if `length` meets the condition, with the frame's length as the right operand.
+    /// For example, `ABOVE` leaves frames that are shorter than `length`.
     fn pass_by_length(&mut self, condition: u8, length: usize) {
         self.add(MOVE | REGISTER, VALUE, FRAME, 0, 0);
         self.add(ADD, VALUE, 0, 0, length as i32);

@@ -4,8 +4,8 @@
 //! free ──► kernel ──► received ──► process ──► outgoing ──► kernel ──► sent ──► process ──► free
 //! ```
 //!
-//! After `flush`, a process that only responds has no frame left: each is in a ring, or with the kernel. So another
-//! process can continue with nothing but the descriptors. A lock says whose turn it is.
+//! A process that only responds to queries holds no frame after `flush`: every frame is in a ring or with the kernel.
+//! So another process can take over with nothing but the descriptors. A file lock says which process may use the rings.
 
 use std::fs::File;
 use std::io::{self, ErrorKind};
@@ -32,7 +32,8 @@ const MEMORY_SIZE: usize = FRAME_COUNT as usize * FRAME_SIZE;
 /// Without zero copy, a system call sends at most this many frames.
 const MAX_FRAMES_PER_SEND: u32 = 32;
 
-/// The kernel frees a queue some time after its last user has ended.
+/// How long to wait for a busy queue. The kernel frees a queue only some time after the last process that
+/// used it ended.
 const RELEASE_TIMEOUT: Duration = Duration::from_secs(2);
 const RETRY_DELAY: Duration = Duration::from_millis(10);
 
@@ -97,7 +98,8 @@ pub struct Rings {
 }
 
 impl Rings {
-    /// Opens a queue. `spare` frames are returned for messages that are not responses; all others are free.
+    /// Opens the queue `number` of an interface. Also returns `spare` frames, in which the caller can send messages of
+    /// its own, as a load generator does. All other frames are given to the kernel for receiving.
     pub fn open(interface: u32, number: u32, zero_copy: bool, spare: u32) -> io::Result<(Self, Vec<Frame>)> {
         let socket = Socket::open().map_err(cannot("open an AF_XDP socket"))?;
         let memory = memory_file().map_err(cannot("allocate frames"))?;
@@ -211,8 +213,9 @@ impl Rings {
         &self.queue
     }
 
-    /// Continues where the last process stopped, until the rings are dropped. Returns false if another process still uses
-    /// them; that process then knows that it has a successor.
+    /// Tries to become the process that uses the rings, and continues where the previous process stopped. The turn
+    /// lasts until the rings are dropped. Returns false if another process still has its turn; `has_successor` is then
+    /// true there.
     pub fn take_turn(&mut self) -> bool {
         if !self.queue.set_lock(libc::F_WRLCK, USER_LOCK_BYTE) {
             self.queue.set_lock(libc::F_RDLCK, SUCCESSOR_LOCK_BYTE);
@@ -237,10 +240,10 @@ impl Rings {
     pub fn receive(&mut self, max_count: usize, frames: &mut Vec<Frame>) {
         for _ in 0..self.waiting().min(max_count) {
             // An entry is the frame's address, its length, and options.
-            let [address @ .., l0, l1, l2, l3, _, _, _, _] = *self.received.entry();
+            let [address @ .., length0, length1, length2, length3, _, _, _, _] = *self.received.entry();
             let frame = Frame {
                 at: u64::from_ne_bytes(address) as usize,
-                length: u32::from_ne_bytes([l0, l1, l2, l3]) as usize,
+                length: u32::from_ne_bytes([length0, length1, length2, length3]) as usize,
             };
             // Another core or the interface wrote the frame, so it is not cached here. Most queries take two
             // cache lines.
@@ -257,7 +260,7 @@ impl Rings {
         self.frames.part(frame.at, FRAME_SIZE - frame.at % FRAME_SIZE)
     }
 
-    /// Sends the first bytes of the frame at the next `flush`.
+    /// Sends the first `length` bytes of the frame at the next `flush`.
     #[inline(always)]
     pub fn send(&mut self, frame: Frame, length: usize) {
         let entry = self.outgoing.entry();
@@ -269,7 +272,8 @@ impl Rings {
     /// Lets the kernel receive into the frame after the next `flush`.
     #[inline(always)]
     pub fn free(&mut self, frame: Frame) {
-        *self.free.entry() = ((frame.at - frame.at % FRAME_SIZE) as u64).to_ne_bytes();
+        let frame_start = frame.at - frame.at % FRAME_SIZE;
+        *self.free.entry() = (frame_start as u64).to_ne_bytes();
     }
 
     /// Takes the frames that the kernel has sent, and passes each to `reuse`.
@@ -283,7 +287,8 @@ impl Rings {
 
     /// Hands the frames to send and the free ones to the kernel.
     pub fn flush(&mut self) {
-        // In this order a process that is killed here loses some frames, but leaves none in two rings.
+        // The order matters if the process is killed between these calls: some frames are then lost, but none
+        // is in two rings.
         self.received.consume();
         self.sent.consume();
         self.outgoing.produce();
@@ -291,12 +296,12 @@ impl Rings {
         if self.free.needs_wakeup() {
             self.queue.socket.wake_to_receive();
         }
-        // Older kernels show progress only when they have sent all frames that they found in the ring. So the
-        // calls continue without visible progress, but only as often as these frames need.
+        // Older kernels report progress only after they have sent all frames that they found in the ring. So the loop
+        // continues even without visible progress, but only for as many calls as these frames need.
         let mut unsent = self.unsent();
-        let mut more_calls = 1..unsent.div_ceil(MAX_FRAMES_PER_SEND);
+        let mut remaining_calls = 1..unsent.div_ceil(MAX_FRAMES_PER_SEND);
         while unsent > 0 && self.outgoing.needs_wakeup() {
-            let has_more = self.queue.socket.wake_to_send() && more_calls.next().is_some();
+            let has_more = self.queue.socket.wake_to_send() && remaining_calls.next().is_some();
             let unsent_before = unsent;
             unsent = self.unsent();
             if unsent == unsent_before && !has_more {
@@ -311,7 +316,7 @@ impl Rings {
         self.outgoing.next.wrapping_sub(self.outgoing.consumed())
     }
 
-    /// Whether some frames to send are not reclaimed yet.
+    /// Whether any frame that was passed to `send` has not come back through `reclaim` yet.
     pub fn is_sending(&self) -> bool {
         self.outgoing.next != self.sent.next
     }
@@ -346,7 +351,7 @@ struct Ring<const SIZE: usize> {
     entries_at: usize,
     flags_at: usize,
     mask: u32,
-    /// The count of this side. The kernel sees it after `produce` or `consume`.
+    /// The count of this process. The kernel sees it only after `produce` or `consume`.
     next: u32,
 }
 
@@ -363,7 +368,7 @@ impl<const SIZE: usize> Ring<SIZE> {
         })
     }
 
-    /// The next entry, to read or to write.
+    /// Returns the next entry, to read or to write, and advances past it.
     #[inline(always)]
     fn entry(&mut self) -> &mut [u8; SIZE] {
         let at = self.entries_at + (self.next & self.mask) as usize * SIZE;

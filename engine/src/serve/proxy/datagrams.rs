@@ -1,4 +1,5 @@
-//! Answers a batch of datagrams from proxies: removes the headers, and answers each message as its client's.
+//! Answers a batch of datagrams from proxies. Each message is answered as if it came from the client in its
+//! PROXY header.
 
 use std::net::IpAddr;
 
@@ -12,7 +13,7 @@ use crate::serve::syscalls::ReturnPath;
 use crate::serve::ServeContext;
 use crate::worker::Worker;
 
-/// Answers the datagrams that have a valid header and come from a trusted network, and counts the others.
+/// Answers the datagrams that have a valid header and come from a trusted network. The others are dropped and counted.
 ///
 /// Never inlined, to keep the loop for ordinary addresses small.
 #[inline(never)]
@@ -31,7 +32,8 @@ pub fn answer_proxied_batch(
         }
         clients.push(client.ok());
     }
-    // Proxies also forward queries over UDP that they got over HTTPS. Rate limits do not apply to those.
+    // A proxy may forward over UDP what it got over TCP or HTTPS. Rate limits do not apply to such queries, so the
+    // batch is answered in two parts, by the transport between client and proxy.
     for transport in [Transport::Udp, Transport::Tcp] {
         let mut selection = Selection::of(batch, &clients, transport);
         if selection.count > 0 {
@@ -40,7 +42,7 @@ pub fn answer_proxied_batch(
     }
 }
 
-/// Leaves only the DNS message in the datagram, and returns its client.
+/// Removes the PROXY header from the datagram, and returns the client that the header names.
 fn remove_header(datagram: &mut Datagram, sender: IpAddr, proxies: &Proxies) -> Result<Client, DropCause> {
     if !proxies.trusts(sender) {
         return Err(DropCause::Untrusted);
@@ -55,7 +57,7 @@ fn remove_header(datagram: &mut Datagram, sender: IpAddr, proxies: &Proxies) -> 
 /// The datagrams of a batch whose clients reached the proxy over one transport.
 struct Selection<'a, B> {
     batch: &'a mut B,
-    /// The client of each datagram in the batch; nothing if the datagram is dropped.
+    /// The client of each datagram in the batch; `None` if the datagram is dropped.
     clients: &'a [Option<Client>],
     transport: Transport,
     count: usize,
@@ -80,8 +82,8 @@ impl<B: Datagrams> Datagrams for Selection<'_, B> {
 
     fn iter_from(&mut self, first: usize) -> impl Iterator<Item = (&mut Datagram, impl Sender)> {
         let transport = self.transport;
-        let all = self.batch.iter_from(0).zip(self.clients);
-        let selected = all.filter_map(move |((datagram, proxy), client)| {
+        let with_clients = self.batch.iter_from(0).zip(self.clients);
+        let selected = with_clients.filter_map(move |((datagram, proxy), client)| {
             let client = client.filter(|client| client.transport == transport)?.address;
             Some((datagram, BehindProxy { client, proxy }))
         });

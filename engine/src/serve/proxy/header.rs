@@ -14,9 +14,9 @@ pub const SIGNATURE: &[u8; 12] = b"\r\n\r\n\0\r\nQUIT\n";
 pub const MAX_HEADER_LENGTH: usize = 1024;
 
 const FIXED_LENGTH: usize = 16;
-/// Version 2, and a message of the proxy itself, such as a health check.
+/// The command byte for version 2 and a message that the proxy sends itself, such as a health check.
 const LOCAL: u8 = 0x20;
-/// Version 2, and a message of a client.
+/// The command byte for version 2 and a message that the proxy forwards for a client.
 const PROXY: u8 = 0x21;
 const FAMILY_IPV4: u8 = 1;
 const FAMILY_IPV6: u8 = 2;
@@ -30,7 +30,7 @@ const PORTS_LENGTH: usize = 4;
 pub struct Header {
     /// The number of bytes before the DNS message.
     pub length: usize,
-    /// The client, and how it reached the proxy; nothing if the proxy sends the message on its own behalf.
+    /// The client, and how it reached the proxy; `None` if the proxy sends the message on its own behalf.
     pub client: Option<Client>,
 }
 
@@ -52,8 +52,8 @@ impl Header {
             return Err(HeaderError::Missing);
         }
         let fixed = bytes.first_chunk::<FIXED_LENGTH>();
-        let &[.., command, protocol, high, low] = fixed.ok_or(HeaderError::Incomplete)?;
-        let length = FIXED_LENGTH + usize::from(u16::from_be_bytes([high, low]));
+        let &[.., command, protocol, length_high, length_low] = fixed.ok_or(HeaderError::Incomplete)?;
+        let length = FIXED_LENGTH + usize::from(u16::from_be_bytes([length_high, length_low]));
         if !matches!(command, LOCAL | PROXY) || length > MAX_HEADER_LENGTH {
             return Err(HeaderError::Invalid);
         }
@@ -65,8 +65,8 @@ impl Header {
         Ok(Self { length, client })
     }
 
-    /// The client that the message counts for. The proxy's own messages count as TCP, which has no rate limit: forged
-    /// queries from the proxy's network must not make its health checks fail.
+    /// The client in the header, or else the proxy itself. The proxy's own messages count as TCP, which has no rate
+    /// limit. Otherwise forged queries from the proxy's network could make its health checks fail.
     pub fn client_or(&self, proxy: IpAddr) -> Client {
         self.client.unwrap_or(Client {
             address: proxy,
@@ -75,8 +75,8 @@ impl Header {
     }
 }
 
-/// Returns nothing for a client of an unknown family. The protocol would allow using the proxy's address instead, but
-/// that would give the client the proxy's permissions.
+/// Reads the client from the body of a header. Returns `None` if the family or the transport is unknown. The PROXY
+/// protocol allows using the proxy's address in that case, but the client would then get the proxy's permissions.
 fn read_client(protocol: u8, body: &[u8]) -> Option<Client> {
     let transport = match protocol & 0x0F {
         TRANSPORT_STREAM => Transport::Tcp,
@@ -95,7 +95,7 @@ fn read_client(protocol: u8, body: &[u8]) -> Option<Client> {
     })
 }
 
-/// The source address, and what follows the destination address and the ports.
+/// Returns the source address, and the TLVs (optional fields) that follow the destination address and the ports.
 fn read_source<const ADDRESS_LENGTH: usize>(body: &[u8]) -> Option<(IpAddr, &[u8])>
 where
     IpAddr: From<[u8; ADDRESS_LENGTH]>,

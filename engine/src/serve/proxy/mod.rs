@@ -14,7 +14,7 @@ use crate::serve::proxy::header::HeaderError;
 /// Why a datagram or a connection at a proxy address is dropped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum DropCause {
-    /// The sender is in none of the networks of proxies.
+    /// The sender is not in a network of trusted proxies.
     Untrusted,
     /// There is no header of version 2.
     NoHeader,
@@ -40,7 +40,7 @@ impl From<HeaderError> for DropCause {
     }
 }
 
-/// Who may send to the proxy addresses, and what was dropped there. By default nobody may.
+/// The networks that may send to the proxy addresses (none by default), and the counters of what was dropped there.
 #[derive(Debug, Default)]
 pub struct Proxies {
     networks: Box<[Prefix]>,
@@ -62,7 +62,7 @@ impl Proxies {
         }
     }
 
-    /// Whether the sender may name other clients.
+    /// Whether `sender` is a trusted proxy, whose PROXY headers are accepted.
     pub fn trusts(&self, sender: IpAddr) -> bool {
         self.networks.iter().any(|network| network.contains(sender))
     }

@@ -85,7 +85,7 @@ impl Batch {
         }
     }
 
-    /// Resets the lengths in the first headers: the kernel and `send` have overwritten them.
+    /// Prepares the first `count` headers for receiving again. The kernel and `send` have overwritten their lengths.
     fn reset_lengths(&mut self, count: usize) {
         let headers_and_vectors = self.headers.iter_mut().zip(&mut self.vectors);
         headers_and_vectors.take(count).for_each(|(header, vector)| {
@@ -96,8 +96,8 @@ impl Batch {
         });
     }
 
-    /// Receives up to a whole batch. If there is nothing, returns WouldBlock: at once or, with `wait`, after the
-    /// socket's timeout.
+    /// Receives up to a whole batch, and returns the number of datagrams. If none is waiting, returns `WouldBlock`.
+    /// With `wait`, the call first waits for a datagram until the socket's receive timeout.
     pub fn receive(&mut self, wait: bool) -> io::Result<usize> {
         self.reset_lengths(self.received);
         self.received = 0;
@@ -117,8 +117,8 @@ impl Batch {
             libc::syscall(libc::SYS_recvmmsg, descriptor, headers, count, flags, no_timeout) as c_int
         })?;
         self.received = received as usize;
-        let received = self.headers.iter().zip(&mut self.slots).take(self.received);
-        received.for_each(|(header, slot)| slot.get_mut().datagram.set_received(header.msg_len));
+        let filled_slots = self.headers.iter().zip(&mut self.slots).take(self.received);
+        filled_slots.for_each(|(header, slot)| slot.get_mut().datagram.set_received(header.msg_len));
         Ok(self.received)
     }
 
@@ -126,13 +126,13 @@ impl Batch {
     /// skipped.
     pub fn send(&mut self) {
         let mut response_count = 0;
-        for number in 0..self.received {
-            if !self.prepare(number) {
+        for index in 0..self.received {
+            if !self.prepare(index) {
                 continue;
             }
             // The headers for one call must be consecutive, so gaps are closed.
-            if response_count < number {
-                self.headers[response_count] = self.headers[number];
+            if response_count < index {
+                self.headers[response_count] = self.headers[index];
             }
             response_count += 1;
         }
@@ -158,11 +158,11 @@ impl Batch {
 
     /// Prepares a header for sending. Returns false if there is no response.
     #[inline(always)]
-    fn prepare(&mut self, number: usize) -> bool {
-        let slot = self.slots[number].get_mut();
-        let header = &mut self.headers[number].msg_hdr;
+    fn prepare(&mut self, index: usize) -> bool {
+        let slot = self.slots[index].get_mut();
+        let header = &mut self.headers[index].msg_hdr;
         let length = slot.datagram.response().len();
-        self.vectors[number].get_mut().iov_len = length;
+        self.vectors[index].get_mut().iov_len = length;
         if header.msg_controllen > 0 {
             header.msg_controllen = clear_interface(&mut slot.control, header.msg_controllen);
         }

@@ -1,4 +1,4 @@
-//! Answers a single datagram later, when the batch that it was in is gone.
+//! Sends the response to a single datagram after its batch has been reused. Python's responses are sent this way.
 
 use std::io;
 use std::mem::zeroed;
@@ -12,8 +12,8 @@ use crate::serve::syscalls::datagrams::{clear_interface, Control};
 use crate::serve::syscalls::retried;
 use crate::serve::syscalls::sockets::{to_kernel, AddressStorage, ADDRESS_STORAGE_LENGTH};
 
-/// Where the response to a datagram goes, and its source address, which is the address that received the
-/// datagram.
+/// What is needed to respond to a datagram: the socket, the client's address, and the local address that received the
+/// datagram. The response must have that local address as its source.
 pub struct ReturnPath {
     socket: Arc<OwnedFd>,
     client: AddressStorage,
@@ -22,7 +22,8 @@ pub struct ReturnPath {
 }
 
 impl ReturnPath {
-    /// `control` is what the kernel reported with the datagram; zeros if the socket has a single address.
+    /// `control` is the control message that the kernel delivered with the datagram. It is all zeros if the socket is
+    /// bound to one specific address.
     pub(super) fn new(socket: &Arc<OwnedFd>, client: &AddressStorage, control: &Control) -> Self {
         let mut control = *control;
         // SAFETY: `control` is larger than a `cmsghdr`, has the same alignment, and holds only plain numbers.
@@ -40,7 +41,8 @@ impl ReturnPath {
         }
     }
 
-    /// The path for a datagram that came through AF_XDP, and that `socket` would have received at `local_address`.
+    /// The return path for a datagram that came through AF_XDP. The response leaves through `socket`, from
+    /// `local_address` to `client`.
     pub fn between(socket: &Arc<OwnedFd>, local_address: IpAddr, client: SocketAddr) -> Self {
         // The data of `in_pktinfo` is interface, source address and an unused address. The data of
         // `in6_pktinfo` is source address and interface.

@@ -10,11 +10,11 @@ use libc::{c_int, sockaddr_in6, socklen_t};
 
 use crate::serve::syscalls::checked;
 
-/// Opens a socket of this type (`SOCK_DGRAM` or `SOCK_STREAM`), sets these options of the level `SOL_SOCKET` to 1, and
-/// binds it.
+/// Opens a socket and binds it to `address`. `socket_type` is `SOCK_DGRAM` or `SOCK_STREAM`. `options` are the options
+/// of the level `SOL_SOCKET` to switch on before binding.
 ///
-/// With an unspecified address, a UDP socket reports the destination address of each datagram: the response must be
-/// sent from that address.
+/// A UDP socket that is bound to `0.0.0.0` or `::` is made to report the destination address of each datagram, because
+/// the response must be sent from that address.
 pub fn bound(address: SocketAddr, socket_type: c_int, options: &[c_int]) -> io::Result<OwnedFd> {
     let family = if address.is_ipv4() {
         libc::AF_INET
@@ -180,7 +180,7 @@ pub(super) fn to_kernel(address: SocketAddr) -> (AddressStorage, socklen_t) {
     }
 }
 
-/// Converts an address from the kernel's format. Returns nothing if the family is unknown.
+/// Converts an address from the kernel's format. Returns `None` if the family is unknown.
 pub(super) fn from_kernel(storage: &AddressStorage) -> Option<SocketAddr> {
     match c_int::from(storage.sin6_family) {
         libc::AF_INET => {

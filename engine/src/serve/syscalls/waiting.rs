@@ -10,7 +10,7 @@ use crate::serve::syscalls::{checked, retried};
 /// Waits for many descriptors.
 pub struct Epoll(OwnedFd);
 
-/// An event, with the number that the descriptor was added with.
+/// An event of epoll. Its field `u64` has the `number` that was passed to `Epoll::add` for the descriptor.
 pub type Event = libc::epoll_event;
 
 /// What to wait for.
@@ -75,11 +75,12 @@ impl Epoll {
         events: &'e mut [Event],
         milliseconds: c_int,
     ) -> io::Result<impl Iterator<Item = u64> + 'e> {
-        let first = events.as_mut_ptr();
+        let events_pointer = events.as_mut_ptr();
         let max_events = events.len() as c_int;
-        // SAFETY: `first` points to `max_events` events that live through the call.
-        let count =
-            retried(|| unsafe { libc::epoll_wait(self.0.as_raw_fd(), first, max_events, milliseconds) })?;
+        // SAFETY: `events_pointer` points to `max_events` events that live through the call.
+        let count = retried(|| unsafe {
+            libc::epoll_wait(self.0.as_raw_fd(), events_pointer, max_events, milliseconds)
+        })?;
         Ok(events[..count as usize].iter().map(|event| event.u64))
     }
 }
@@ -88,16 +89,16 @@ impl Epoll {
 ///
 /// Unlike an `Epoll`, this registers nothing in the kernel that would make each datagram more expensive.
 pub fn wait_for_any<const N: usize>(descriptors: [RawFd; N]) -> io::Result<()> {
-    let mut wanted = descriptors.map(|fd| libc::pollfd {
+    let mut poll_entries = descriptors.map(|fd| libc::pollfd {
         fd,
         events: libc::POLLIN,
         revents: 0,
     });
-    // SAFETY: `wanted` has N elements and lives through the call.
-    retried(|| unsafe { libc::poll(wanted.as_mut_ptr(), N as libc::nfds_t, -1) }).map(drop)
+    // SAFETY: `poll_entries` has N elements and lives through the call.
+    retried(|| unsafe { libc::poll(poll_entries.as_mut_ptr(), N as libc::nfds_t, -1) }).map(drop)
 }
 
-/// Wakes all threads that wait for it, now or later.
+/// An eventfd for waking threads. After `wake` it stays readable, so it also wakes threads that begin to wait later.
 pub struct Waker(OwnedFd);
 
 impl Waker {

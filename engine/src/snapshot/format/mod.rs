@@ -32,6 +32,8 @@
 //! text      length:u8 bytes
 //! ```
 //!
+//! `x*n` is `n` times `x`, `x*` is `x` as often as the preceding count says, and `x?` is optional.
+//!
 //! Input is not trusted: a message with any error is refused as a whole.
 
 mod reader;
@@ -70,7 +72,7 @@ mod step {
     pub const GROUPED_PLAN: u8 = 14;
 }
 
-/// What is kept between changes.
+/// The state that building snapshots keeps from one change to the next.
 #[derive(Default)]
 pub struct SnapshotBuilder {
     plans: Plans,
@@ -80,13 +82,13 @@ pub struct SnapshotBuilder {
     pub replaced: Vec<Weak<Snapshot>>,
 }
 
-/// Applies `change` to `before`, completely or not at all.
+/// Applies `change` to a copy of `current`, completely or not at all.
 pub fn apply(
-    before: &Snapshot,
+    current: &Snapshot,
     builder: &mut SnapshotBuilder,
     change: &[u8],
 ) -> Result<Snapshot, Unreadable> {
-    apply_steps(before.clone(), None, builder, change)
+    apply_steps(current.clone(), None, builder, change)
 }
 
 /// Makes a new snapshot from `change`. Names that are also steered in `current` keep their counters.
@@ -104,6 +106,8 @@ pub fn apply_whole(
     Ok(snapshot)
 }
 
+/// Applies the steps of `change` to `snapshot`. If the change describes a whole snapshot, `replaced` is the previous
+/// one, whose names pass on their counters.
 fn apply_steps(
     mut snapshot: Snapshot,
     replaced: Option<&Snapshot>,
@@ -142,8 +146,8 @@ fn apply_steps(
                 let name = steps.name()?;
                 let kind = steps.u16()?;
                 let plan = Arc::clone(steps.known_plan(&plans)?);
-                let unknown = || Unreadable::new("it changes the plan of a name that is not steered");
-                let previous = snapshot.steered_at(name, kind).ok_or_else(unknown)?;
+                let not_steered = || Unreadable::new("it changes the plan of a name that is not steered");
+                let previous = snapshot.steered_at(name, kind).ok_or_else(not_steered)?;
                 let mut steered = previous.with_plan(plan)?;
                 builder.counter_slots.assign(&mut steered, Some(previous));
                 Arc::make_mut(&mut snapshot.steered).put(name, steered);
@@ -159,8 +163,8 @@ fn apply_steps(
             }
             step::SIGN_ZONE => Arc::make_mut(&mut snapshot.zones).sign(steps.name()?, steps.zone_keys()?)?,
             step::CHANGE_ZONE => {
-                let unknown = || Unreadable::new("it changes a zone that does not exist");
-                let zone = snapshot.zones.get(steps.name()?).ok_or_else(unknown)?;
+                let no_such_zone = || Unreadable::new("it changes a zone that does not exist");
+                let zone = snapshot.zones.get(steps.name()?).ok_or_else(no_such_zone)?;
                 let changed = zone.with_names(steps.zone_names()?)?;
                 Arc::make_mut(&mut snapshot.zones).put(changed);
             }

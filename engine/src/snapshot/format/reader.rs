@@ -7,7 +7,7 @@ const MAGIC: &[u8; 4] = b"TKLN";
 const VERSION: u16 = 2;
 const MAX_TTL: u32 = i32::MAX as u32;
 
-/// The rest of the message. Each call removes a value from its start.
+/// Reads a message from start to end. `rest` is the unread part, and each method removes one value from its start.
 pub(super) struct Reader<'a> {
     pub(super) rest: &'a [u8],
 }
@@ -64,17 +64,17 @@ impl<'a> Reader<'a> {
         Ok(u64::from_le_bytes(self.array()?))
     }
 
-    /// `count` numbers of `N` bytes each.
+    /// Reads `count` numbers of `N` bytes each, and converts each with `decode`.
     pub(super) fn numbers<const N: usize, T>(
         &mut self,
         count: u32,
-        number: impl Fn([u8; N]) -> T,
+        decode: impl Fn([u8; N]) -> T,
     ) -> Result<Box<[T]>, Unreadable> {
         let too_long = || Unreadable::new("it has a list that is too long");
         let bytes = self.take((count as usize).checked_mul(N).ok_or_else(too_long)?)?;
         let chunks = bytes.chunks_exact(N).filter_map(|chunk| chunk.try_into().ok());
         let mut numbers = Vec::with_capacity(count as usize);
-        numbers.extend(chunks.map(number));
+        numbers.extend(chunks.map(decode));
         Ok(numbers.into())
     }
 

@@ -1,4 +1,4 @@
-//! Reads zones and records. Data is checked if the engine uses the fields of its type.
+//! Reads zones and records. The data of a record is validated only for the types whose fields the engine reads.
 
 use crate::dnssec::key::SigningKey;
 use crate::error::Unreadable;
@@ -56,17 +56,17 @@ impl Reader<'_> {
     }
 }
 
-/// Checks data whose fields the engine uses.
+/// Returns `rdata` if it is valid for this type. Types whose fields the engine never reads accept any data.
 pub(super) fn checked_rdata(kind: u16, rdata: &[u8]) -> Result<&[u8], Unreadable> {
     // Whether the data from this offset on is exactly one name. Numbers such as a priority precede it in some
     // types.
-    let is_name = |at: usize| rdata.get(at..).is_some_and(|name| Name::from_wire(name).is_ok());
+    let is_name_from = |at: usize| rdata.get(at..).is_some_and(|name| Name::from_wire(name).is_ok());
     let is_valid = match kind {
         kind::A => rdata.len() == 4,
         kind::AAAA => rdata.len() == 16,
-        kind::CNAME | kind::DNAME | kind::NS => is_name(0),
-        kind::MX => is_name(2),
-        kind::SRV => is_name(6),
+        kind::CNAME | kind::DNAME | kind::NS => is_name_from(0),
+        kind::MX => is_name_from(2),
+        kind::SRV => is_name_from(6),
         kind::SVCB | kind::HTTPS => Name::read(rdata, 2).is_ok(),
         kind::SOA => is_soa(rdata),
         _ => true,
@@ -80,7 +80,7 @@ pub(super) fn checked_rdata(kind: u16, rdata: &[u8]) -> Result<&[u8], Unreadable
 
 /// Whether the data has two names and five numbers of four bytes (RFC 1035 section 3.3.13).
 fn is_soa(rdata: &[u8]) -> bool {
-    let first = Name::read(rdata, 0);
-    let second = first.and_then(|(_, at)| Name::read(rdata, at));
-    second.is_ok_and(|(_, at)| rdata.len() == at + 20)
+    let primary_server = Name::read(rdata, 0);
+    let mailbox = primary_server.and_then(|(_, end)| Name::read(rdata, end));
+    mailbox.is_ok_and(|(_, end)| rdata.len() == end + 20)
 }

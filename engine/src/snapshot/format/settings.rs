@@ -47,8 +47,8 @@ impl Reader<'_> {
 
     fn prefix(&mut self) -> Result<Prefix, Unreadable> {
         let length = self.u8()?;
-        let octets = self.u8()?;
-        let address = match octets {
+        let address_length = self.u8()?;
+        let address = match address_length {
             4 => IpAddr::from(self.array::<4>()?),
             _ => IpAddr::from(self.array::<16>()?),
         };

@@ -55,13 +55,13 @@ impl<'a> Reader<'a> {
         Ok((name, Steered::new(Arc::clone(plan), answers.take(kind))?))
     }
 
-    /// A plan from earlier in the message.
+    /// Reads the index of a plan, and returns that plan. `plans` are those that the message has defined so far.
     pub(super) fn known_plan<'p>(&mut self, plans: &'p [Arc<Plan>]) -> Result<&'p Arc<Plan>, Unreadable> {
-        let unknown = || Unreadable::new("a steered name refers to a plan that is not in the message");
-        plans.get(self.u32()? as usize).ok_or_else(unknown)
+        let no_such_plan = || Unreadable::new("a steered name refers to a plan that is not in the message");
+        plans.get(self.u32()? as usize).ok_or_else(no_such_plan)
     }
 
-    /// The TTL of the next answer: its own, if that is lower than the TTL of the name.
+    /// The TTL of the next answer: `name_ttl`, unless the answer begins with a lower TTL of its own.
     fn answer_ttl(&mut self, name_ttl: u32) -> Result<u32, Unreadable> {
         if self.skip_marker(OWN_TTL) {
             Ok(self.ttl()?.min(name_ttl))
@@ -70,24 +70,30 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Reads the next byte if it is this marker. Returns whether it is.
+    /// Skips the next byte if it equals `marker`, and returns whether it did.
     fn skip_marker(&mut self, marker: u8) -> bool {
         let rest = self.rest.strip_prefix(&[marker]);
         self.rest = rest.unwrap_or(self.rest);
         rest.is_some()
     }
 
-    /// Reads the most common form of answer without intermediate steps: a single group whose records have the
-    /// same length, and are all sent to every query. Returns nothing, and reads nothing, for other answers
-    /// and invalid ones.
+    /// A shortcut for the most common form of answer, which adds it to `answers` without building an `Answer`. That
+    /// form is a single group whose records have the same length, and are all sent to every query. For any other
+    /// answer, or an invalid one, this returns `None` and consumes no input.
     fn simple_answer(&mut self, kind: u16, ttl: u32, answers: &mut Builder) -> Option<()> {
         let (&head, rest) = self.rest.split_first_chunk()?;
-        // The seven bytes are: the draw of the groups; their count, 1, in two bytes; 0 for a group without
-        // CNAMEs; the draw of its records; their count in two bytes.
-        let [draw::ALL | draw::ROTATE, 1, 0, 0, draw @ (draw::ALL | draw::ROTATE), low, high] = head else {
+        // The seven bytes are:
+        // - the draw of the groups
+        // - the number of groups (two bytes), which must be 1
+        // - the form of the group, which must be 0 (`form::RECORDS`)
+        // - the draw of its records
+        // - the number of its records (two bytes)
+        let [draw::ALL | draw::ROTATE, 1, 0, 0, draw @ (draw::ALL | draw::ROTATE), count_low, count_high] =
+            head
+        else {
             return None;
         };
-        let count = usize::from(u16::from_le_bytes([low, high]));
+        let count = usize::from(u16::from_le_bytes([count_low, count_high]));
         // Each entry is the length of the data, and the data. All entries must have the length of the first.
         let length_bytes: &[u8; 2] = rest.first_chunk()?;
         let length = u16::from_le_bytes(*length_bytes);
@@ -127,15 +133,15 @@ impl<'a> Reader<'a> {
             _ => {}
         }
         let mut groups = Vec::new();
-        let mut indexes = Vec::new();
+        let mut kept_indexes = Vec::new();
         for index in 0..list.count {
             // A group without records is left out, with its weight.
             if let Some(group) = self.group(kind, ttl)? {
                 groups.push(group);
-                indexes.push(index);
+                kept_indexes.push(index);
             }
         }
-        let draw = list.draw(indexes.into_iter())?;
+        let draw = list.draw(kept_indexes.into_iter())?;
         Ok(Answer::new(draw, groups.into()))
     }
 
@@ -207,12 +213,12 @@ struct List {
 }
 
 impl List {
-    /// How to select from the members with these indexes.
-    fn draw(&self, remaining: impl Iterator<Item = u16> + Clone) -> Result<Draw, Unreadable> {
-        let keys = remaining
+    /// The `Draw` for the items with these indexes. The caller leaves out the indexes of groups without records.
+    fn draw(&self, indexes: impl Iterator<Item = u16> + Clone) -> Result<Draw, Unreadable> {
+        let keys = indexes
             .clone()
             .filter_map(|index| self.keys.get(usize::from(index)).copied());
-        let weights = remaining.map(|index| self.weights.get(usize::from(index)).copied().unwrap_or(0));
+        let weights = indexes.map(|index| self.weights.get(usize::from(index)).copied().unwrap_or(0));
         match self.draw {
             draw::ALL => Ok(Draw::All),
             draw::ROTATE => Ok(Draw::Rotate),
