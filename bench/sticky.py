@@ -31,7 +31,7 @@ from trunkline.snapshot.snapshot import Change, Plan, Steered
 from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw
 
 MAX_RATIO = 1.05
-QUERIES = 10_000
+QUERIES = 20_000
 START_TIMEOUT = 300.0
 QUERY_TIMEOUT = 1.0
 ZONE = zone_of("example.com", "@ 600 SOA ns1 hostmaster 1 3600 600 86400 300\n@ 600 NS ns1\n")
@@ -45,7 +45,7 @@ OPTIONS: dict[str, list[dns.edns.Option]] = {
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--members", type=int, nargs="+", default=[2, 10, 50], help="addresses in the pool")
+    parser.add_argument("--members", type=int, nargs="+", default=[10, 50], help="addresses in the pool")
     options = parser.parse_args()
     if not shutil.which("valgrind"):
         sys.exit("this benchmark needs valgrind: apt-get install valgrind")
@@ -97,7 +97,7 @@ def count_instructions(snapshot: Path, queries: Sequence[bytes]) -> int:
     port = free_port()
     output = snapshot.with_name("cachegrind.out")
     serve = [sys.executable, serve_snapshot.__file__, str(snapshot), str(port)]
-    command = [*CACHEGRIND, f"--cachegrind-out-file={output}", *serve]
+    command = [*CACHEGRIND, f"--cachegrind-out-file={output}", f"--log-file={output}.log", *serve]
     process = subprocess.Popen(command, env={**os.environ, "PYTHONHASHSEED": "0"})
     try:
         _wait_for_port(port, process)

@@ -21,6 +21,8 @@ const SEGMENTS: usize = 256;
 const FRACTION_BITS: u32 = 16;
 /// The time at the end of the last segment, where the logarithm is infinite. It keeps the mean of that segment.
 const LONGEST_TIME: u32 = 11 << FRACTION_BITS;
+/// In no segment does the time increase by less.
+const MIN_INCREASE: u64 = 360;
 /// The largest power of two by which a time can be multiplied within 64 bits.
 const SCALE_OF_WEIGHT_1: u32 = 1 << 28;
 
@@ -82,11 +84,20 @@ impl Rendezvous {
     #[inline]
     pub fn winner(&self, network: ClientNetwork) -> usize {
         let mut shortest = u64::MAX;
+        let mut cutoff = u64::MAX;
         let mut winner = 0;
         for contender in &self.0 {
-            let time = contender.time(network);
+            // Multiply-shift hashing: the first 24 bits of the product.
+            let hash = network.hash.wrapping_mul(contender.key) >> 40;
+            let scale = u64::from(contender.scale);
+            // A time is at least `MIN_INCREASE` times its hash. That rules most members out without the table.
+            if hash * scale > cutoff {
+                continue;
+            }
+            let time = time_of(hash) * scale;
             if time < shortest {
                 shortest = time;
+                cutoff = time / MIN_INCREASE;
                 winner = contender.index;
             }
         }
@@ -94,16 +105,12 @@ impl Rendezvous {
     }
 }
 
-impl Contender {
-    #[inline(always)]
-    fn time(&self, network: ClientNetwork) -> u64 {
-        // Multiply-shift hashing: the first 8 bits of the product are the segment, the next 16 the position in it.
-        let hash = network.hash.wrapping_mul(self.key);
-        let (start, increase) = TIMES[(hash >> 56) as usize];
-        let position = u64::from((hash >> 40) as u16);
-        let time = (u64::from(start) << FRACTION_BITS) + u64::from(increase) * position;
-        time * u64::from(self.scale)
-    }
+/// The time for a hash of 24 bits. The first 8 bits are the segment, the other 16 the position in it.
+#[inline(always)]
+fn time_of(hash: u64) -> u64 {
+    let (start, increase) = TIMES[usize::from((hash >> FRACTION_BITS) as u8)];
+    let position = u64::from(hash as u16);
+    (u64::from(start) << FRACTION_BITS) + u64::from(increase) * position
 }
 
 const fn times() -> [(u32, u32); SEGMENTS] {
@@ -155,9 +162,10 @@ mod tests {
 
     #[test]
     fn the_table_has_logarithms() {
-        for (segment, (start, _)) in TIMES.iter().enumerate() {
+        for (segment, (start, increase)) in TIMES.iter().enumerate() {
             let expected = -(1.0 - segment as f64 / 256.0).log2() * 65_536.0;
             assert!((f64::from(*start) - expected).abs() < 1.5, "{segment}");
+            assert!(u64::from(*increase) >= MIN_INCREASE, "{segment}");
         }
     }
 
