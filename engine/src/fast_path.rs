@@ -16,14 +16,12 @@ use crate::datagram::Datagram;
 use crate::ip::Ip;
 use crate::name_counters::NameCounters;
 use crate::outcome::Outcome;
-use crate::plan::Match;
 use crate::range_index::Candidates;
 use crate::snapshot::name_hash::NameHash;
 use crate::snapshot::steered::Steered;
 use crate::snapshot::sticky::ClientNetwork;
 use crate::snapshot::{ProbableEntry, Snapshot};
 use crate::wire::edns::{Subnet, MAX_UDP_PAYLOAD, MIN_UDP_PAYLOAD};
-use crate::wire::record::PrecomputedRecords;
 use crate::wire::response::QUESTION_POINTER;
 use crate::wire::{kind, option, rcode, CLASS_IN, QUESTION_AT};
 use crate::worker::Worker;
@@ -190,9 +188,18 @@ impl<'s> FastPath<'s> {
         }
     }
 
-    /// Turns the query into the response. Returns nothing, and changes nothing, if the fast path cannot answer it.
+    /// Whether the name has sticky answers, which only `answer::<true>` gives.
     #[inline(always)]
-    pub fn answer(
+    pub fn may_be_sticky(&self) -> bool {
+        self.steered.is_some_and(Steered::has_sticky)
+    }
+
+    /// Turns the query into the response. Returns nothing, and changes nothing, if the fast path cannot answer it.
+    ///
+    /// With `STICKY` it gives only sticky answers, and otherwise only the others. So each has its own machine code, and
+    /// names without sticky answers do not pay for them.
+    #[inline(always)]
+    pub fn answer<const STICKY: bool>(
         &self,
         snapshot: &Snapshot,
         datagram: &mut Datagram,
@@ -205,50 +212,18 @@ impl<'s> FastPath<'s> {
         if matched.is_private && query.has_subnet {
             return None;
         }
-        match steered.precomputed(matched) {
-            Some(records) => query.write_response(steered, matched, records, snapshot, datagram, worker),
-            None if steered.drawn(matched)?.is_sticky() => {
-                query.write_sticky_response(steered, matched, snapshot, datagram, worker)
-            }
-            None => None,
-        }
-    }
-}
-
-impl SimpleQuery {
-    /// Answers with the records for the client's network. Never inlined, to keep the code for other answers small.
-    #[inline(never)]
-    fn write_sticky_response(
-        &self,
-        steered: &Steered,
-        mut matched: Match,
-        snapshot: &Snapshot,
-        datagram: &mut Datagram,
-        worker: &mut Worker,
-    ) -> Option<Outcome> {
-        let network = ClientNetwork::of(self.address);
-        let records = steered
-            .drawn(matched)?
-            .precomputed(network, steered.max_records())?;
-        matched.scope = matched.scope.max(network.prefix_length);
-        self.write_response(steered, matched, records, snapshot, datagram, worker)
-    }
-
-    /// Turns the query into a response with these records. Returns nothing, and changes nothing, if they are too large,
-    /// or if zone data changes the answer.
-    #[inline(always)]
-    fn write_response(
-        &self,
-        steered: &Steered,
-        matched: Match,
-        records: PrecomputedRecords<'_>,
-        snapshot: &Snapshot,
-        datagram: &mut Datagram,
-        worker: &mut Worker,
-    ) -> Option<Outcome> {
+        let mut scope = matched.scope;
+        let records = if STICKY {
+            let network = ClientNetwork::of(query.address);
+            scope = scope.max(network.prefix_length);
+            let answer = steered.drawn(matched).filter(|answer| answer.is_sticky())?;
+            answer.precomputed(network, steered.max_records())?
+        } else {
+            steered.precomputed(matched)?
+        };
         let length = datagram.length() + records.length(QUESTION_POINTER.len());
         let buffer = &datagram.buffer;
-        let question_end = usize::from(self.question_end);
+        let question_end = usize::from(query.question_end);
         if length > usize::from(MIN_UDP_PAYLOAD)
             || !snapshot.is_unaffected_by_zones(steered, move || question_and_dnssec_ok(buffer, question_end))
         {
@@ -273,7 +248,7 @@ impl SimpleQuery {
         *moved.first_chunk_mut()? = (OPT_START | payload_size | do_flag).to_be_bytes();
         // Clears the second byte of the flags.
         moved[OPT_FLAGS_AT + 1] = 0;
-        moved[SCOPE_AT] = if self.has_subnet { matched.scope } else { 0 };
+        moved[SCOPE_AT] = if query.has_subnet { scope } else { 0 };
         datagram.set_response_length(length);
         Some(Outcome {
             steered: true,
@@ -302,7 +277,8 @@ pub fn answer(
     let mut query = FastPath::read(snapshot, datagram, || sender);
     query.look_up(snapshot);
     query.find(snapshot, datagram, &worker.counts.by_name);
-    query.answer(snapshot, datagram, worker)
+    let outcome = query.answer::<false>(snapshot, datagram, worker);
+    outcome.or_else(|| query.answer::<true>(snapshot, datagram, worker))
 }
 
 #[cfg(test)]

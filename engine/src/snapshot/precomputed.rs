@@ -54,6 +54,8 @@ pub struct Heap {
     drawn: Box<[Answer]>,
     /// At least one answer in `drawn` is a CNAME in place of the requested type.
     has_alias: bool,
+    /// At least one answer in `drawn` is sticky.
+    has_sticky: bool,
 }
 
 /// Where an answer is stored.
@@ -99,6 +101,11 @@ impl Precomputed {
     /// Whether any answer is a CNAME in place of the requested type.
     pub fn has_alias(&self) -> bool {
         matches!(self, Self::Heap(heap) if heap.has_alias)
+    }
+
+    /// Whether any answer is valid for one client network only.
+    pub fn has_sticky(&self) -> bool {
+        matches!(self, Self::Heap(heap) if heap.has_sticky)
     }
 
     /// Whether this answer is a CNAME in place of the requested type.
@@ -304,6 +311,7 @@ impl Builder {
                 slots: self.slots[..].into(),
                 data: self.data[..].into(),
                 has_alias: self.drawn.iter().any(Answer::is_alias),
+                has_sticky: self.drawn.iter().any(Answer::is_sticky),
                 drawn: mem::take(&mut self.drawn).into(),
             })),
         };

@@ -115,6 +115,11 @@ impl Steered {
         self.answers.has_alias()
     }
 
+    /// Whether some clients get an answer that is valid for their network only.
+    pub fn has_sticky(&self) -> bool {
+        self.answers.has_sticky()
+    }
+
     /// Whether this client always gets a CNAME in place of the steered type.
     pub fn is_alias(&self, matched: Match) -> bool {
         self.answers.is_alias(matched.answer)
