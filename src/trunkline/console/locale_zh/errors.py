@@ -29,7 +29,7 @@ ERRORS = {
     "lines_ignored": "策略 {policy} 不使用线路 | 请选择策略 {policies: 或 }，或删去线路",
     "weights_ignored": "策略 {policy} 不使用权重 | 请选择策略 {policies: 或 }，或删去权重",
     "sticky_needs_weight": "策略 {policy} 不支持会话保持 | 请选择策略 {policies: 或 }，或删去 sticky",
-    "renaming_moves_clients": "{name} 所在的列表启用了会话保持，其名称决定哪些客户端网段解析到它，因此重命名会迁移部分客户端 | 请在业务低峰时重命名",
+    "renaming_moves_clients": "{name} 所在的列表启用了会话保持，其名称决定哪些客户端网段解析到该成员，因此重命名会迁移部分客户端 | 请在业务低峰时重命名",
     "sequence_mode_ignored": "策略 {policy} 不使用此项 | 请选择策略 {policies: 或 }，或删去 sequence_mode",
     "parent_lines_ignored": "接入域名的策略和各地址池的策略都不使用线路 | 请选择策略 {policies: 或 }，或删去 parent_lines",
     "all_down_records_ignored": "all_down 为 {all_down}，因此不使用这些记录 | 请将 all_down 设为 records，或删去这些记录",
