@@ -9,6 +9,7 @@ from tests.stories.old_provider import old_provider
 from tests.support.forked import run
 from tests.support.processes import environment, running_node
 from tests.support.waiting import TIMEOUT, eventually
+from trunkline.documents.pool import Pool
 
 EXPORTS = Path(__file__).parents[1] / "providers" / "exports"
 RECORDS = [EXPORTS / "alidns-records-1.json", EXPORTS / "alidns-records-2.json"]
@@ -47,3 +48,18 @@ def test_exactly_the_planted_differences_are_found(node):
     lines = {(difference["name"], tuple(difference["lines"])) for difference in differences}
     assert ("www.example.com", ("unicom",)) in lines
     assert {name for name, _ in lines} == {"www.example.com", "api.example.com", "static.example.com"}
+
+
+def test_with_sticky_answers_the_provider_may_return_any_member(node):
+    with node.client() as client:
+        pools = [Pool.model_validate(body) for body in client.list("pool").body if body["policy"] == "weight"]
+        client.apply([pool.model_copy(update={"sticky": True}) for pool in pools])
+        try:
+            exit_codes = []
+            for answer in ("192.0.2.10", "192.0.2.11", "192.0.2.77"):
+                with old_provider(RECORDS, {("static.example.com", "A", "default"): [answer]}) as port:
+                    done = node.run("compare", "example.com", "--with", f"127.0.0.1:{port}", "--rate", "1000")
+                exit_codes.append(done.returncode)
+        finally:
+            client.apply(pools)
+    assert exit_codes == [0, 0, 11]

@@ -22,7 +22,7 @@ from trunkline.documents.reading.read import read_data
 from trunkline.errors import NotFound
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.providers.other_server import OtherAnswer, OtherServer
-from trunkline.results.diagnostics import ProbeRow
+from trunkline.results.diagnostics import Explanation, ProbeRow
 
 PARALLEL_QUERIES = 8
 """Questions that wait for the other server at the same time."""
@@ -169,13 +169,17 @@ class Comparer:
     def _is_equal(self, config: Config, question: Question, row: ProbeRow, answer: OtherAnswer) -> bool:
         """Whether both servers return the same set of records.
 
-        If this node draws addresses by weight, the other server is queried until it has returned all of them.
+        If this node draws addresses by weight, the other server is queried until it has returned all of them. If the
+        draw is sticky, any of them is enough: the other server may keep the same client at another one.
         """
         seen = {*answer.data}
         ours = {*_data(row)}
         if seen == ours:
             return True
-        shares = self._shares(config, question, row)
+        explanation = self._client.explain(question.name, row.asker, question.type)
+        shares = _shares(config, explanation)
+        if of_other_networks := _endpoints_of_other_networks(explanation):
+            return bool(seen) and seen <= {*ours, *shares, *of_other_networks}
         if shares.keys() <= ours:
             return False
         for number in range(1, MAX_QUESTIONS + 1):
@@ -188,24 +192,34 @@ class Comparer:
             seen |= {*self.other.ask(*question, row.asker).data}
         return True
 
-    def _shares(self, config: Config, question: Question, row: ProbeRow) -> Mapping[str, float]:
-        """Each endpoint that this client can get, with the probability that an answer contains it."""
-        explanation = self._client.explain(question.name, row.asker, question.type)
-        domain = config.access_domains.get(explanation.access_domain or "")
-        if not domain:
-            return {}
-        shares: dict[str, float] = {}
-        chosen_pools = {pool.name: pool for pool in explanation.pools if pool.chosen}
-        pool_weights = {ref.pool: ref.weight for ref in domain.pools if ref.pool in chosen_pools}
-        for pool_name, pool_chance in _chances(pool_weights, domain.policy).items():
-            pool = config.pools[pool_name]
-            servers = {address.name: address for address in chosen_pools[pool_name].addresses if address.chosen}
-            weights = {ref.address: ref.weight for ref in pool.addresses if ref.address in servers}
-            policy = "weight" if pool.type == "domain" else pool.policy  # an answer has only one CNAME
-            for address, chance in _chances(weights, policy).items():
-                endpoint = _plain(servers[address].endpoint or "")
-                shares[endpoint] = min(1.0, shares.get(endpoint, 0.0) + pool_chance * chance)
-        return shares
+
+def _shares(config: Config, explanation: Explanation) -> Mapping[str, float]:
+    """Each endpoint that this client can get, with the probability that an answer contains it."""
+    domain = config.access_domains.get(explanation.access_domain or "")
+    if not domain:
+        return {}
+    shares: dict[str, float] = {}
+    chosen_pools = {pool.name: pool for pool in explanation.pools if pool.chosen}
+    pool_weights = {ref.pool: ref.weight for ref in domain.pools if ref.pool in chosen_pools}
+    for pool_name, pool_chance in _chances(pool_weights, domain.policy).items():
+        pool = config.pools[pool_name]
+        servers = {address.name: address for address in chosen_pools[pool_name].addresses if address.chosen}
+        weights = {ref.address: ref.weight for ref in pool.addresses if ref.address in servers}
+        policy = "weight" if pool.type == "domain" else pool.policy  # an answer has only one CNAME
+        for address, chance in _chances(weights, policy).items():
+            endpoint = _plain(servers[address].endpoint or "")
+            shares[endpoint] = min(1.0, shares.get(endpoint, 0.0) + pool_chance * chance)
+    return shares
+
+
+def _endpoints_of_other_networks(explanation: Explanation) -> set[str]:
+    """The available endpoints that this client does not get only because a list is sticky."""
+    endpoints = set()
+    for pool in explanation.pools:
+        for address in pool.addresses:
+            if address.available and "for_other_networks" in (pool.reason.code, *address.reason.codes):
+                endpoints.add(_plain(address.endpoint or ""))
+    return endpoints
 
 
 def _chances(weights: Mapping[str, int], policy: str) -> Mapping[str, float]:
