@@ -51,9 +51,7 @@ COMMANDS: Groups = {
         "zone": Entry(
             "Check or transfer a zone, or delete records from dynamic updates", "trunkline.cli.zone:commands"
         ),
-        "dnssec": Entry(
-            "Show the DS record of a signed zone, guide its move, or replace its key", "trunkline.cli.zone:dnssec"
-        ),
+        "dnssec": Entry("Show a signed zone's DS record, move the zone, or roll its key", "trunkline.cli.zone:dnssec"),
         "cookies": Entry("Show the state of DNS cookies, or replace their secret", "trunkline.cli.operations:cookies"),
         "healthcheck": Entry(
             "Test whether the node answers queries, for containers", "trunkline.cli.operations:healthcheck"
