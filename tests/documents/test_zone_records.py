@@ -91,7 +91,7 @@ CASES = [
         records("@", "CNAME", "b"),
         "records.1",
         "is the apex of the zone: it has SOA and NS",
-        "addresses of b.example.com as A",
+        "change the type to ALIAS",
     ),
     (records("@", "NS", "ns2"), "records.1", "a second NS record set", "put all of its data into records.0"),
 ]
