@@ -161,7 +161,7 @@ def _flip(node: Node, web: subprocess.Popen[str]) -> None:
             group = 7 * (number // 2) % GROUPS
             carrier = CARRIERS[number // 2 % len(CARRIERS)]
             down = frozenset() if number % 2 else frozenset({endpoint(carrier, group)})
-            _set_down(web, down)
+            set_down(web, down)
             changed_at = _await_answer(client, (name_of(group), CLIENTS[carrier]), expected(group, carrier, down))
             took.append((changed_at - _since(node, f"{carrier}-{group}")) * 1000)
             refuse_wrong(client.query_all(questions()), down)
@@ -255,7 +255,8 @@ def _since(node: Node, address: str) -> float:
     return row.tasks[0].since or 0.0
 
 
-def _set_down(web: subprocess.Popen[str], down: frozenset[str]) -> None:
+def set_down(web: subprocess.Popen[str], down: frozenset[str]) -> None:
+    """Makes the `web_server` fail at these addresses, and work at all others."""
     assert web.stdin
     assert web.stdout
     web.stdin.write(" ".join(down) + "\n")

@@ -36,12 +36,12 @@ uvloop.Loop.create_connection = create_connection
 class Agent:
     """An agent process and its log."""
 
-    def __init__(self, node: Node, location: str, source_address: str, folder: Path) -> None:
+    def __init__(self, node: Node, location: str, source_address: str, folder: Path, *options: str) -> None:
         (folder / "sitecustomize.py").write_text(FROM)
         url = f"http://127.0.0.1:{node.http}"
         token = (node.state / "token").read_text().strip()
         command = [sys.executable, "-m", "trunkline", "agent", "--place", location, "--url", url]
-        command += ["--log-format", "json"]
+        command += ["--log-format", "json", *options]
         paths = os.pathsep.join([str(folder), *os.environ.get("PYTHONPATH", "").split(os.pathsep)])
         environment = os.environ | {"COMES_FROM": source_address, "PYTHONPATH": paths, "TRUNKLINE_TOKEN": token}
         self.log: list[str] = []
@@ -70,9 +70,9 @@ class Agent:
 
 
 @contextmanager
-def running_agent(node: Node, location: str, source_address: str, folder: Path) -> Iterator[Agent]:
-    """An agent that runs during the block."""
-    agent = Agent(node, location, source_address, folder)
+def running_agent(node: Node, location: str, source_address: str, folder: Path, *options: str) -> Iterator[Agent]:
+    """An agent that runs during the block, with further `options` of the command."""
+    agent = Agent(node, location, source_address, folder, *options)
     try:
         yield agent
     finally:
