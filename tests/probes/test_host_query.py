@@ -1,9 +1,11 @@
 """Lookups of flattened hosts, against a resolver on a real socket whose responses the tests write."""
 
 import asyncio
+import random
 from contextlib import asynccontextmanager
 
 import dns.edns
+import dns.exception
 import dns.flags
 import dns.message
 import dns.rcode
@@ -15,7 +17,7 @@ from tests.support.waiting import wait_until
 from trunkline.documents.host import Host
 from trunkline.probes import host_query
 from trunkline.probes.agent_protocol import LookupReport, Reports
-from trunkline.probes.host_query import HostResolver, HostResponse, LookupFailed, Question
+from trunkline.probes.host_query import HostResolver, HostResponse, LookupFailed, Question, read_response
 from trunkline.probes.lookup_scheduler import period_after
 
 pytestmark = pytest.mark.anyio
@@ -99,6 +101,36 @@ MANY = [f"cdn.example.net. 20 IN A 192.0.2.{number}" for number in range(100, 20
 async def test_a_response_is_read(question, respond, expected):
     async with resolver_that(respond) as address:
         assert await HostResolver([address]).resolve(question) == expected
+
+
+def test_a_damaged_response_is_read_as_by_dnspython_or_refused():
+    query = dns.message.make_query(*HOST, options=[dns.edns.ECSOption("10.1.0.0", 24)])
+    edges = [f"edge.example.org. 20 IN A 192.0.2.{number}" for number in (1, 2)]
+    intact = responding(CNAME, *edges, authority=[SOA], scope=16)(query)
+    rng = random.Random(1)
+    compared = 0
+    for _ in range(3000):
+        wire = bytearray(intact)
+        wire[rng.randrange(len(wire))] = rng.choice([0, 1, 12, 0xC0, rng.randrange(256)])
+        try:
+            response = read_response(bytes(wire), FOR_MOBILE)
+            chain = dns.message.from_wire(bytes(wire)).resolve_chaining()
+        except (LookupFailed, dns.exception.DNSException):
+            continue
+        if response.ips and chain.cnames:  # dnspython ignores a CNAME record beside an A record
+            compared += 1
+            assert (response.ips, response.ttl) == (tuple(sorted(map(str, chain.answer))), chain.minimum_ttl)
+    assert compared > 500
+    for length in range(len(intact)):
+        with pytest.raises(dns.exception.FormError):
+            read_response(intact[:length], FOR_MOBILE)
+
+
+@pytest.mark.parametrize("name", [b"\xc0\x0c", b"\1a\xc0\x0c", b"\xc0\xff", b"\x80", b"\1a" * 128 + b"\0"])
+def test_a_name_with_a_loop_or_without_an_end_is_refused(name):
+    header = bytes.fromhex("0000 8180 0001 0000 0000 0000")
+    with pytest.raises(dns.exception.FormError):
+        read_response(header + name + bytes.fromhex("0001 0001"), PLAIN)
 
 
 def to_other_question(query):

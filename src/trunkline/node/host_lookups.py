@@ -17,6 +17,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.endpoint import is_one_host
 from trunkline.documents.host import Host
 from trunkline.health.by_line import lines_of_location
+from trunkline.health.host_status import why_without_ips
 from trunkline.health.lookup import HostNews, Lookup, SerialOffset
 from trunkline.health.resolution import (
     MAX_PERIOD,
@@ -67,6 +68,8 @@ class HostLookups:
         self.usage: Mapping[Host, HostUsage] = {}
         self.has_pending = False
         """Whether new hosts are still being looked up for the first time."""
+        self.incomplete: set[Host] = set()
+        """The hosts with a lookup that has failed, or has found no IP address that must exist."""
         self.scheduler = LookupScheduler(resolve, location, lambda lookup: self.take([lookup]))
         self._location = location
         self._destinations = destinations
@@ -122,6 +125,7 @@ class HostLookups:
             self._uncombined.update(usage)
         for host in self.usage.keys() - usage.keys():
             self.scheduler.assign(host, ())
+            self.incomplete.discard(host)
         self._followed = config, compiler
         self.usage = usage
         self._subnets = subnets
@@ -200,6 +204,10 @@ class HostLookups:
             lines = self.usage[host].lines
             resolution = resolution_of(lookups, lines, self._lines_of_agents, self._lines_of_nodes)
             self._ask_about(host, [line for line in lines if needs_subnet(line, resolution, lookups)])
+            if _is_incomplete(host, resolution, lookups):
+                self.incomplete.add(host)
+            else:
+                self.incomplete.discard(host)
             if lookups and resolution != self.resolutions.hosts.get(host):
                 changed[host] = resolution
         self._uncombined.clear()
@@ -234,6 +242,11 @@ class HostLookups:
             return []
         self._serial_offsets = {**self._serial_offsets, news.zone: news.offset}
         return [news]
+
+
+def _is_incomplete(host: Host, resolution: Resolution, lookups: Iterable[Lookup]) -> bool:
+    has_failure = any(lookup.failure for lookup in lookups)
+    return has_failure or any(why_without_ips(host, result) for _, result in resolution.results)
 
 
 def _transferred(resolution: Resolution) -> tuple[tuple[str, ...], int] | None:

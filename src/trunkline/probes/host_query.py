@@ -6,6 +6,7 @@ The system's getaddrinfo() is of no use here: it can send no subnet, and returns
 from __future__ import annotations
 
 import secrets
+import socket
 from collections.abc import Sequence
 from functools import lru_cache
 from ipaddress import ip_network
@@ -18,17 +19,21 @@ import dns.edns
 import dns.exception
 import dns.flags
 import dns.message
+import dns.name
 import dns.rcode
 import dns.resolver
 from dns.rcode import Rcode
+from dns.rdataclass import RdataClass
+from dns.rdatatype import RdataType
 
-from trunkline.documents.dns_name import to_text
+from trunkline.documents.dns_name import text_to_wire, to_text
 from trunkline.documents.host import Host
 from trunkline.documents.ip_text import join_host_port
 from trunkline.errors import CannotProbe, TrunklineError
 from trunkline.health.lookup import MAX_IPS
 from trunkline.probes.target import Target
 from trunkline.probes.transports import exchange
+from trunkline.probes.wire_records import WireMessage, WireQuestion, WireRecord, read_name, split_message
 from trunkline.reasons.reason import Reason, reason_of, text
 
 ATTEMPTS = 3
@@ -38,12 +43,16 @@ ATTEMPT_TIMEOUT = 1.5
 
 UDP_PAYLOAD_SIZE = 1232
 
+MAX_MESSAGE_BYTES = 65_535
+
 NEGATIVE_TTL = 60
 """The longest TTL that a response without IP addresses counts for, so that a new record is soon found."""
 
 DNS_PORT = 53
 
 RESOLV_CONF = Path("/etc/resolv.conf")
+
+_QR_AND_OPCODE = 0xF800
 
 ResolverAddress = tuple[str, int]
 
@@ -125,11 +134,11 @@ async def _ask(resolver: ResolverAddress, question: Question) -> HostResponse:
         reply = await exchange(query, target, ATTEMPT_TIMEOUT)
         if reply.payload is None or not reply.payload.startswith(query_id):
             raise _NoResponse(Reason("no_answer", seconds=ATTEMPT_TIMEOUT))
-        try:
-            response = dns.message.from_wire(reply.payload, raise_on_truncation=True)
-        except dns.message.Truncated:
+        wire = reply.payload
+        if int.from_bytes(wire[2:4]) & dns.flags.TC:
             response = await dns.asyncquery.tcp(dns.message.from_wire(query), address, ATTEMPT_TIMEOUT, port)
-        return _read_response(response, question)
+            wire = response.to_wire(max_size=MAX_MESSAGE_BYTES)
+        return read_response(wire, question)
     except CannotProbe as error:
         raise LookupFailed(reason_of(error)) from None
     except OSError as error:
@@ -150,33 +159,88 @@ def _query_without_id(question: Question) -> bytes:
     return query.to_wire()[2:]
 
 
-def _read_response(response: dns.message.Message, question: Question) -> HostResponse:
+def read_response(wire: bytes, question: Question) -> HostResponse:
     """Raises LookupFailed for an error, and dnspython's errors for an invalid response."""
-    rcode = response.rcode()
+    response = split_message(wire)
+    opt = next((record for record in response.additional if record.type == RdataType.OPT), None)
+    rcode = dns.rcode.from_flags(response.flags, opt.ttl if opt else 0)
     if question.subnet and rcode in (Rcode.FORMERR, Rcode.REFUSED):  # as RFC 7871 section 7.1.1 allows
         return HostResponse(ignores_subnet=True)
     if rcode not in (Rcode.NOERROR, Rcode.NXDOMAIN):
         raise LookupFailed(Reason("resolver_error", rcode=dns.rcode.to_text(rcode)))
-    if not isinstance(response, dns.message.QueryMessage) or not _is_about(response, question.host):
+    asked = _wire_question(question.host)
+    if response.flags & _QR_AND_OPCODE != dns.flags.QR or response.questions != [asked]:
         raise _NoResponse(Reason("invalid_dns_response", cause=Reason("response_to_other_question")))
-    chain = response.resolve_chaining()
-    canonical_name = to_text(chain.canonical_name.canonicalize()) if chain.cnames else ""
-    ignores_subnet = bool(question.subnet) and not _depends_on_subnet(response)
-    if chain.answer is not None:
-        ips = sorted(rdata.address for rdata in chain.answer)
-        return HostResponse(tuple(ips[:MAX_IPS]), chain.minimum_ttl, True, canonical_name, ignores_subnet)
-    is_final = response.flags & dns.flags.RA or (response.flags & dns.flags.AA and not chain.cnames)
+
+    last_name, cnames = _follow_cnames(wire, response, asked.name)
+    canonical_name = _name_as_text(last_name) if cnames else ""
+    ignores_subnet = bool(question.subnet) and not (opt and _has_scope(opt.data))
+    records = [record for record in response.answer if record.name == last_name and record.has_type(asked.type)]
+    if records:
+        if rcode == Rcode.NXDOMAIN:
+            raise dns.message.AnswerForNXDOMAIN
+        ips = sorted({_ip_of(record) for record in records})
+        ttl = min(_valid_ttl(record.ttl) for record in (*cnames, *records))
+        return HostResponse(tuple(ips[:MAX_IPS]), ttl, True, canonical_name, ignores_subnet)
+
+    is_final = response.flags & dns.flags.RA or (response.flags & dns.flags.AA and not cnames)
     if not is_final:  # a referral, or a CNAME that was not followed
         raise LookupFailed(Reason("resolver_without_recursion"))
-    ttl = min(chain.minimum_ttl, NEGATIVE_TTL)
-    return HostResponse((), ttl, rcode != Rcode.NXDOMAIN, canonical_name, ignores_subnet)
+    return HostResponse((), _negative_ttl(response, cnames), rcode != Rcode.NXDOMAIN, canonical_name, ignores_subnet)
 
 
-def _is_about(response: dns.message.Message, host: Host) -> bool:
-    questions = [(to_text(rrset.name.canonicalize()), rrset.rdtype.name) for rrset in response.question]
-    return questions == [host]
+@lru_cache(65_536)
+def _wire_question(host: Host) -> WireQuestion:
+    return WireQuestion(text_to_wire(host.name), RdataType[host.type], RdataClass.IN)
 
 
-def _depends_on_subnet(response: dns.message.Message) -> bool:
-    """Whether the response has a client subnet with a scope. The scope 0 means that all clients get this response."""
-    return any(isinstance(option, dns.edns.ECSOption) and option.scopelen > 0 for option in response.options)
+@lru_cache(16_384)
+def _name_as_text(wire: bytes) -> str:
+    name, _ = dns.name.from_wire(wire, 0)
+    return to_text(name)
+
+
+def _follow_cnames(wire: bytes, response: WireMessage, name: bytes) -> tuple[bytes, list[WireRecord]]:
+    """The name at the end of the CNAME records that begin at `name`, and these records."""
+    cname_at = {record.name: record for record in response.answer if record.has_type(RdataType.CNAME)}
+    chain: list[WireRecord] = []
+    while record := cname_at.get(name):
+        if len(chain) == dns.message.MAX_CHAIN:
+            raise dns.message.ChainTooLong
+        chain.append(record)
+        name, _ = read_name(wire, record.offset)
+    return name, chain
+
+
+def _ip_of(record: WireRecord) -> str:
+    try:
+        return socket.inet_ntop(socket.AF_INET if record.type == RdataType.A else socket.AF_INET6, record.data)
+    except ValueError:  # the data has the wrong length
+        raise dns.exception.FormError from None
+
+
+def _valid_ttl(ttl: int) -> int:
+    """A TTL with the highest bit set counts as 0 (RFC 2181 section 8)."""
+    return 0 if ttl >> 31 else ttl
+
+
+def _negative_ttl(response: WireMessage, cnames: Sequence[WireRecord]) -> int:
+    """How long a response without IP addresses is valid (RFC 2308 section 5)."""
+    ttls = [NEGATIVE_TTL, *(record.ttl for record in cnames)]
+    for record in response.authority:
+        if record.has_type(RdataType.SOA):
+            minimum = int.from_bytes(record.data[-4:])
+            ttls += [record.ttl, minimum]
+    return min(map(_valid_ttl, ttls))
+
+
+def _has_scope(options: bytes) -> bool:
+    """Whether EDNS options have a client subnet with a scope. The scope 0 means that all clients get this response."""
+    while options:
+        code = int.from_bytes(options[:2])
+        end = 4 + int.from_bytes(options[2:4])
+        if code == dns.edns.OptionType.ECS:
+            scope = options[4:end][3:4]  # after the family and the source prefix length
+            return any(scope)
+        options = options[end:]
+    return False

@@ -32,8 +32,8 @@ class HostProblems(Loop):
     async def step(self, now: Now) -> Outcome:
         """Reports all hosts in one problem, with the first cause of each."""
         causes: dict[str, Reason] = {}
-        for host, usage in self._hosts.usage.items():
-            if usage.names and (cause := next(self._causes(host, now.wall), None)):
+        for host in sorted(self._hosts.incomplete):
+            if self._hosts.usage[host].names and (cause := next(self._causes(host, now.wall), None)):
                 causes.setdefault(host.name, cause)
         if not causes:
             return Outcome()
