@@ -21,6 +21,7 @@ from trunkline.health.lookup import Lookup
 from trunkline.node import host_lookups
 from trunkline.node.loops.host_problems import HostProblems
 from trunkline.probes import lookup_scheduler
+from trunkline.probes.agent_protocol import decode_assignments
 from trunkline.store.document_codec import edit_of
 
 pytestmark = pytest.mark.anyio
@@ -268,6 +269,18 @@ async def test_a_result_that_must_not_be_answered_is_a_failure(tmp_path, ips, fi
         harness.resolver.set(CDN, *ips, **fields)
         assert cause in await problem(harness)
         assert harness.query(APEX) == {NEAR_NODE}
+
+
+async def test_the_checks_of_ip_addresses_are_hidden_from_agents_that_would_check_the_name(tmp_path):
+    harness = await with_cdn(tmp_path, *with_failover(Location(name="beijing"), monitors=["web"]))
+    for ip in (NEAR_NODE, NEAR_MOBILE, NEAR_TELECOM):
+        harness.prober.set_result(ip, UP)
+    async with harness.running():
+        await harness.first_checks()
+        message = agents.assignments_for(harness.node, "beijing").model_dump(mode="json")
+    assignments, _ = decode_assignments(message)
+    assert {task.ip for task in assignments} == {NEAR_NODE, NEAR_MOBILE, NEAR_TELECOM}
+    assert message["tasks"] == []
 
 
 async def test_an_agent_decides_for_its_line_and_the_node_stops_asking_for_it(tmp_path):

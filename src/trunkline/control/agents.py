@@ -45,7 +45,7 @@ def with_reports(node: Node, assignments: Assignments) -> Assignments:
     """The assignments with the last reports of the location: an agent that restarts continues from them."""
     now = time.time()
     reports = []
-    for assignment in assignments.tasks:
+    for assignment in (*assignments.tasks, *assignments.ip_tasks):
         last_report = node.health.reports.get(assignment.task, {}).get(assignments.place)
         if last_report:
             reports.append(CheckReport.of(last_report, assignment.endpoint, now))

@@ -197,6 +197,9 @@ class Assignments(Message):
     reports: tuple[CheckReport, ...] = ()
     reasons: bool = True
     hosts: tuple[AssignedHost, ...] = Field((), description="what to look up with the location's own resolver")
+    ip_tasks: tuple[AssignedCheck, ...] = Field(
+        (), description="the tasks that have an `ip`; in `tasks`, earlier releases would run them on the host name"
+    )
 
 
 class Reports(Message):
@@ -234,14 +237,20 @@ def encode_assignments(
     """The message with the assignments of a location. Equal assignments always give the same message."""
     by_name = {assignment.monitor.name: assignment.monitor for assignment in assignments.values()}
     monitors = tuple(by_name[name] for name in sorted(by_name))
-    tasks = tuple(
+    checks = tuple(
         AssignedCheck.model_construct(
             address=task.address, endpoint=assignments[task].endpoint, monitor=task.monitor, port=task.port, ip=task.ip
         )
         for task in sorted(assignments, key=str)
     )
     assigned_hosts = tuple(AssignedHost.model_construct(name=name, type=type_) for name, type_ in sorted(hosts))
-    return Assignments.model_construct(place=location, monitors=monitors, tasks=tasks, hosts=assigned_hosts)
+    return Assignments.model_construct(
+        place=location,
+        monitors=monitors,
+        tasks=tuple(check for check in checks if not check.ip),
+        hosts=assigned_hosts,
+        ip_tasks=tuple(check for check in checks if check.ip),
+    )
 
 
 def decode_hosts(message: Mapping[str, Any]) -> set[Host]:
@@ -261,7 +270,7 @@ def decode_assignments(message: Mapping[str, Any]) -> tuple[dict[Task, Assignmen
         except ValidationError as error:
             warnings.append(f"monitor {name} cannot be run by this version: {error.errors()[0]['msg']}")
     assignments = {}
-    for fields in message["tasks"]:
+    for fields in (*message["tasks"], *message.get("ip_tasks", ())):
         check = AssignedCheck.model_validate(fields)
         if check.monitor in monitors:
             assignments[check.task] = Assignment(monitors[check.monitor], check.endpoint)
