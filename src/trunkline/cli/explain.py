@@ -112,7 +112,8 @@ def _steps(result: Explanation) -> Iterator[tuple[str, str | Text]]:
     if result.access_domain is None:
         yield "zone", result.because
         return
-    yield "line", result.line or Text("does not affect this answer", "dim")
+    unaffected = "the choice" if result.hosts else "this answer"  # the IP addresses of a host may depend on the line
+    yield "line", result.line or Text(f"does not affect {unaffected}", "dim")
     yield "policy", f"{result.policy}, of access domain {result.access_domain}"
     yield "choice", f"{result.because} ({result.rule_name})"
     if result.drain_or_disable:

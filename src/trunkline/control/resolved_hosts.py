@@ -60,7 +60,7 @@ def _described(
         denied=result.denied or None,
         cause=result.failure,
     )
-    if same_for:
+    if same_for and ips:  # negative answers are always the same for all clients
         reason = several([reason, Reason("host_same_for_lines", lines=tuple(same_for), host=host.name)])
     return ResolvedHost(
         host.name,
