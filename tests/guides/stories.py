@@ -141,6 +141,17 @@ def agents(reader: Reader) -> None:
 
 
 @story
+def host_names(reader: Reader) -> None:
+    """No resolver runs, so the host is never resolved."""
+    reader.paste("trunkline serve")
+    with_alias, with_failover = reader.page.files()[:2]
+    reader.write("gtm.yaml", with_alias + with_failover + "monitors: [{name: web, protocol: http}]\n")
+    reader.run("trunkline apply gtm.yaml")
+    reader.run("trunkline explain example.com --from 120.196.165.24")
+    reader.run("trunkline show address cdn")
+
+
+@story
 def configuration(reader: Reader) -> None:
     example_node(reader, EXAMPLE.replace("server-unicom", "dc1") + "settings: [{name: global}]\n")
     write_revisions(reader, 40)

@@ -129,7 +129,7 @@ def problems(node: Node) -> list[str]:
 
 
 def digests(node: Node) -> dict[str, str]:
-    """The digest of each node's answers, as far as this node has heard of one."""
+    """The digest of each node's answers, for the nodes that have sent one."""
     with node.client() as client:
         return {member.name: member.digest for member in client.nodes() if member.digest}
 
@@ -150,7 +150,7 @@ def apply_and_sign(node: Node, documents: list[Document]) -> str:
 def test_the_signed_apex_answers_like_a_cname_and_outlasts_the_cdns_dns(story: Story) -> None:
     node = story.start("ns1")
     trust_anchor = apply_and_sign(node, shop())
-    assert answers(node) == story.edges.by_line()
+    eventually(lambda: answers(node), story.edges.by_line().__eq__)
 
     stubs = {APEX: (node.host, node.dns)}
     users_resolver = story.cdn.resolver(
