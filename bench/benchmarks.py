@@ -29,6 +29,11 @@ class Benchmark:
 
 
 BENCHMARKS = {
+    "alias": Benchmark(
+        "ALIAS records beside PowerDNS: speed, and the share of clients that get their own line's answer",
+        "python -m compare.alias",
+        (BUILD_LOAD_GENERATOR,),
+    ),
     "console": Benchmark(
         "the console with 1,000 names: its pages, how soon they show a change, DNS with 20 open pages",
         "python -m console",
@@ -46,6 +51,10 @@ BENCHMARKS = {
     "failover": Benchmark(
         "10,000 access domains: how soon a failure changes the answers; fails on a wrong answer",
         "python -m node",
+    ),
+    "flatten": Benchmark(
+        "1,000 ALIAS records: the CPU time of their lookups, and the delay of a change; fails if a target is missed",
+        "python -m flatten",
     ),
     "floods": Benchmark(
         "answers to well-behaved clients, and memory, while a local node is flooded",

@@ -15,6 +15,7 @@ from pathlib import Path
 
 import dns.name
 from dns.rdatatype import RdataType
+
 from tests.support.unbound_process import Servers, Unbound, running_unbound
 
 CDN_ZONE = "cdn.example.net"
@@ -22,6 +23,9 @@ LOCALHOST = "127.0.0.1"
 
 PASS_SUBNETS_ON = ('module-config: "subnetcache validator iterator"', "client-subnet-always-forward: yes")
 """The settings that docs/host-names.md recommends for Unbound."""
+
+LARGE_CACHES = ("msg-cache-size: 64m", "rrset-cache-size: 64m")
+"""The settings with which Unbound keeps the responses for thousands of names."""
 
 STOP_POLL_INTERVAL = 0.1
 

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
+from compare.alias_results import AliasResults
 from compare.change import FLIPS
 from compare.instructions import LOAD
 from compare.load import CHECK_EVERY, OUTSTANDING
@@ -19,7 +20,7 @@ FRAME = Path(__file__).with_name("performance.md")
 COUNTS = ("lost", "queries of each type", "unanswered")
 
 
-def page(results_by_size: Mapping[int, Results]) -> str:
+def page(results_by_size: Mapping[int, Results], alias: AliasResults | None = None) -> str:
     """The whole page."""
     parts: list[str] = []
     previous = None
@@ -28,6 +29,7 @@ def page(results_by_size: Mapping[int, Results]) -> str:
         previous = results
     return FRAME.read_text().format(
         runs="\n".join(parts),
+        alias=_alias(alias),
         questions=QUESTIONS,
         outstanding=OUTSTANDING,
         check_every=CHECK_EVERY,
@@ -43,6 +45,12 @@ def _run(results: Results, before: Results | None) -> Iterator[str]:
     for table in tables(results):
         yield f"### {table.title}\n\n{_markdown(table)}\n"
     yield from (f"{sentence[0].upper()}{sentence[1:]}\n" for sentence in left_out(results))
+
+
+def _alias(results: AliasResults | None) -> str:
+    if results is None:
+        return "No figures are saved yet."
+    return f"{results.conditions}. Measured on {results.date} on {results.machine}.\n\n{_markdown(results.table)}"
 
 
 def _conditions(results: Results) -> str:

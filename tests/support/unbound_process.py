@@ -10,7 +10,7 @@ import shutil
 import subprocess
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from ipaddress import ip_network
 from pathlib import Path
 
@@ -56,6 +56,7 @@ class Unbound:
     address: str
     port: int
     log: Path
+    pid: int = 0
 
     def resolve(self, name: str, type_: str = "A", options: Sequence[dns.edns.Option] = ()) -> dns.message.Message:
         """The response to a query with the flag DO. It has the flag AD if Unbound has validated it."""
@@ -106,7 +107,7 @@ def running_unbound(
         try:
             eventually(lambda: process.poll() is not None or unbound.is_ready())
             assert process.poll() is None, unbound.log.read_text()
-            yield unbound
+            yield replace(unbound, pid=process.pid)
         finally:
             process.kill()
 

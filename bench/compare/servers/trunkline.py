@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import sys
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path
 from typing import Any
 
@@ -42,16 +42,18 @@ class Trunkline(Server):
         self._wait(self._follows, START_TIMEOUT)
         began = time.monotonic()
         with self.client() as client:
-            client.write(
-                ApplyResult, "POST", "/v1/apply", {"why": "the bench"}, json=shared_documents(self.workload.networks)
-            )
-            for first in range(0, self.workload.names, NAMES_PER_REQUEST):
-                names = range(first, min(first + NAMES_PER_REQUEST, self.workload.names))
-                client.write(ApplyResult, "POST", "/v1/apply", {"why": "the bench"}, json=documents_of(names))
+            for sections in self.documents():
+                client.write(ApplyResult, "POST", "/v1/apply", {"why": "the bench"}, json=sections)
         self._wait(self.ready, TIMEOUT)
         self.prepared_in = time.monotonic() - began
         self._wait(self._saved, TIMEOUT)
         self.stop()
+
+    def documents(self) -> Iterator[Sections]:
+        """The configuration, in parts that each fit into one request."""
+        yield shared_documents(self.workload.networks)
+        for first in range(0, self.workload.names, NAMES_PER_REQUEST):
+            yield documents_of(range(first, min(first + NAMES_PER_REQUEST, self.workload.names)))
 
     def command(self) -> list[str]:
         """`trunkline serve`."""
