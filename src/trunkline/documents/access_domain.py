@@ -82,28 +82,31 @@ class SteeringSettings(Part):
             raise ValueError(Reason("all_down_records_twice"))
         if len(records) > 1 and "domain" in map(endpoint_type, records):
             raise ValueError(Reason("all_down_records_with_name"))
-        wanted = ANSWERS_WITH[self.type]
+        allowed_types = ANSWERS_WITH[self.type]
         for record in records:
-            if endpoint_type(record) not in wanted:
-                raise ValueError(Reason("all_down_records_of_other_type", given=record, type=self.type, wanted=wanted))
+            if endpoint_type(record) not in allowed_types:
+                reason = Reason("all_down_records_of_other_type", given=record, type=self.type, wanted=allowed_types)
+                raise ValueError(reason)
         return self
 
 
 class SharedSettings(SteeringSettings):
-    """Settings that are one object for all access domains that have them, so they are compared by identity."""
+    """Access domains with equal settings share one instance of this class, so instances are compared by identity."""
 
     __eq__ = object.__eq__
     __hash__ = object.__hash__
 
     @cached_property
     def pool_names(self) -> tuple[str, ...]:
-        """The names of the pools, each once."""
+        """The names of the pools, without duplicates."""
         return tuple(dict.fromkeys([ref.pool for ref in self.pools]))
 
 
 class OncePerSettings:
-    """Caches the results of rules that depend only on the settings of an access domain. For each rule, the further
-    arguments must always be the same."""
+    """Caches the results of validation rules that depend only on the settings of an access domain.
+
+    The other arguments of a rule are not part of the cache key, so they must be the same in every call of that rule.
+    """
 
     def __init__(self) -> None:
         self._results: dict[tuple[object, SharedSettings], Any] = {}
@@ -138,13 +141,13 @@ class AccessDomain(SteeringSettings, Document):
 
     @cached_property
     def settings(self) -> SharedSettings:
-        """The fields without name and remark. Access domains with equal settings return the same object, so that what
-        depends only on the settings is determined once."""
-        settings = construct(SharedSettings, fields_from(SharedSettings, self), _NO_NAMES)
+        """All fields except name and remark. Access domains with equal settings return the same object, so results
+        that depend only on the settings can be computed once for all of them."""
+        settings = construct(SharedSettings, fields_from(SharedSettings, self), _NO_FIELDS_SET)
         # If two threads get here at the same time, there may be two equal objects. That only costs time.
         return _shared_settings.setdefault(tuple(settings.__dict__.values()), settings)
 
 
-_NO_NAMES: set[str] = set()
+_NO_FIELDS_SET: set[str] = set()
 _shared_settings = WeakValueDictionary[tuple[object, ...], SharedSettings]()
 """The settings in use, by the values of their fields."""

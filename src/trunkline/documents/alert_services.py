@@ -1,6 +1,6 @@
-"""Converts what the page of an alert service shows, such as the webhook URL of a robot, to the URL of a channel.
+"""Converts the URL that an alert service gives its users, such as a chat robot's webhook, to the URL of a channel.
 
-Stored channels have Apprise URLs. `describe` converts them back, without their secrets.
+Channels are stored with Apprise URLs. `describe` converts a stored URL back for display, without its secrets.
 """
 
 from __future__ import annotations
@@ -16,22 +16,24 @@ MAIL = "mailto"
 WEBHOOK = "json"
 
 TLS_PORT = 465
-"""At this port SMTP servers expect TLS from the beginning (RFC 8314), at other ports STARTTLS."""
+"""On this port, SMTP servers expect TLS from the start (RFC 8314). On other ports they expect STARTTLS."""
 
 VISIBLE_TOKEN_LENGTH = 4
-"""Characters of a token that are shown, so that two robots can be distinguished."""
+"""How many characters from the end of a token are shown, so that two robots can be distinguished."""
 
 MIN_TOKEN_LENGTH = 16
-"""No characters of a shorter token are shown."""
+"""A token that is shorter than this is hidden completely."""
 
 
 @dataclass(frozen=True, slots=True)
 class Chat:
-    """A chat service whose robots have a webhook. Its URL is `begins`, followed by a token that matches `token`."""
+    """A chat service whose robots receive messages through a webhook."""
 
     name: str
     begins: str
+    """The part of the webhook's URL before the token."""
     token: str = r"[\w-]+"
+    """A regular expression that matches the token."""
 
     @property
     def host(self) -> str:
@@ -46,7 +48,7 @@ CHATS: Mapping[str, Chat] = {
     "lark": Chat("Lark", "https://open.larksuite.com/open-apis/bot/v2/hook/"),
     "slack": Chat("Slack", "https://hooks.slack.com/services/", r"\w+/\w+/\w+"),
 }
-"""By the scheme of their Apprise URLs."""
+"""The chat services, by the scheme of their Apprise URLs."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,8 +61,10 @@ class MailServer:
 
 
 def service_of(typed: str) -> str:
-    """The Apprise scheme for a URL or an e-mail address, without the s for TLS (`json` also for `jsons`). Empty for
-    other text."""
+    """The Apprise scheme for a URL or an e-mail address, or an empty string for any other text.
+
+    The scheme's TLS variant counts as the same service: `jsons://…` gives `json`.
+    """
     url = _split(typed.strip())
     if url.scheme in ("http", "https") and url.hostname:
         return next((scheme for scheme, chat in CHATS.items() if chat.host == url.hostname), WEBHOOK)
@@ -70,9 +74,9 @@ def service_of(typed: str) -> str:
 
 
 def channel_url(typed: str, secret: str = "") -> str:
-    """The URL of the channel for the URL that a service shows. `secret` is for DingTalk robots with signatures.
+    """Converts the URL that a service gives its users to an Apprise URL. An Apprise URL is returned unchanged.
 
-    Apprise URLs stay as they are. Raises ValueError with a Reason if the URL is not complete.
+    `secret` is the signing secret of a DingTalk robot. Raises ValueError with a Reason if the URL is incomplete.
     """
     typed = typed.strip()
     secret = secret.strip()
@@ -83,7 +87,9 @@ def channel_url(typed: str, secret: str = "") -> str:
     if url.scheme not in ("http", "https"):
         return typed
     if service == WEBHOOK:
-        query = urlencode([(f"-{name}", value) for name, value in parse_qsl(url.query, keep_blank_values=True)])
+        # Apprise passes a parameter on to the webhook if its name begins with "-".
+        parameters = parse_qsl(url.query, keep_blank_values=True)
+        query = urlencode([(f"-{name}", value) for name, value in parameters])
         return url._replace(scheme="json" if url.scheme == "http" else "jsons", query=query, fragment="").geturl()
     chat = CHATS[service]
     match = re.fullmatch(rf"{re.escape(chat.begins)}({chat.token})/?([?&#].*)?", typed)
@@ -93,30 +99,31 @@ def channel_url(typed: str, secret: str = "") -> str:
     return f"{service}://{login}{match[1]}"
 
 
-def mail_url(recipients: str, through: MailServer) -> str:
-    """The URL of a channel that sends e-mail to these addresses, which are separated by commas or spaces.
+def mail_url(recipients: str, smtp: MailServer) -> str:
+    """The URL of a channel that sends e-mail to the `recipients`, which are separated by commas or spaces.
 
-    The sender is the user if that is an address, otherwise the first recipient. Raises ValueError with a Reason.
+    The sender is the SMTP user name if that is an e-mail address, otherwise the first recipient. Raises ValueError with
+    a Reason if the recipients or the server are invalid.
     """
     addresses = [address for address in re.split(r"[\s,;，；]+", recipients) if address]
-    user = through.user.strip()
-    server = _split(f"//{through.server.strip()}")
+    user = smtp.user.strip()
+    server = _split(f"//{smtp.server.strip()}")
     if not addresses or not all(re.fullmatch(r"[^@/?&]+@[^@/?&]+", address) for address in addresses):
         raise ValueError(Reason("no_mail_address"))
     if not server.hostname or server.path:
         raise ValueError(Reason("no_mail_server"))
-    login = ":".join(quote(part, safe="") for part in (user, through.password) if part)
+    login = ":".join(quote(part, safe="") for part in (user, smtp.password) if part)
     options = {"from": user if "@" in user else addresses[0], "to": ",".join(addresses)}
-    if through.password and server.port == TLS_PORT:
+    if smtp.password and server.port == TLS_PORT:
         options["mode"] = "ssl"
-    scheme = "mailtos" if through.password else "mailto"
+    scheme = "mailtos" if smtp.password else "mailto"
     authority = f"{login}@{server.netloc}" if login else server.netloc
     return f"{scheme}://{authority}?{urlencode(options)}"
 
 
 def describe(stored: str) -> tuple[str, str]:
-    """Returns the service of a stored channel (see `service_of`), and its URL as the service shows it, without
-    secrets."""
+    """The service of a stored channel URL (see `service_of`), and a text for display: the URL in the service's own
+    form, without secrets."""
     url = _split(stored)
     service = service_of(stored)
     host = url.netloc.rpartition("@")[2]
@@ -137,7 +144,7 @@ def _without_token(stored: str, service: str) -> str:
     address = stored.removeprefix(chat.begins) if stored.startswith(chat.begins) else stored.partition("://")[2]
     path = re.split("[?&#]", address)[0]
     token = path.rpartition("@")[2].strip("/")
-    if not re.fullmatch(chat.token, token):  # another way to use the service, such as a bot of Slack
+    if not re.fullmatch(chat.token, token):  # not a webhook, but for example a Slack bot
         return f"{service}://…"
     ending = token[-VISIBLE_TOKEN_LENGTH:] if len(token) >= MIN_TOKEN_LENGTH else ""
     return f"{chat.begins}…{ending}"
@@ -147,7 +154,7 @@ def _split(url: str) -> SplitResult:
     """The parts of a URL; all empty if it is not valid."""
     try:
         parts = urlsplit(url)
-        parts.port  # noqa: B018  raises ValueError
+        parts.port  # noqa: B018  reading the port raises ValueError if it is invalid
     except ValueError:
         return urlsplit("")
     return parts

@@ -1,4 +1,4 @@
-"""One change of many access domains."""
+"""Applies the same change to many access domains."""
 
 from __future__ import annotations
 
@@ -38,29 +38,32 @@ def edited(domains: Iterable[AccessDomain], edit: BulkEdit) -> Iterator[AccessDo
     """The access domains that the edit changes, in their new form."""
 
     @cache
-    def update(settings: SharedSettings) -> dict[str, Any]:
-        pools = _replaced(settings, edit.pool) if edit.pool else None
-        wanted = {"ttl": edit.ttl, "enabled": edit.enabled, "pools": pools}
-        return {name: value for name, value in wanted.items() if value not in (None, getattr(settings, name))}
+    def changed_fields(settings: SharedSettings) -> dict[str, Any]:
+        pools = _with_pool_replaced(settings, edit.pool) if edit.pool else None
+        requested = {"ttl": edit.ttl, "enabled": edit.enabled, "pools": pools}
+        return {
+            name: value for name, value in requested.items() if value is not None and value != getattr(settings, name)
+        }
 
     for domain in domains:
-        if changes := update(domain.settings):
+        if changes := changed_fields(domain.settings):
             yield domain.model_copy(update=changes)
 
 
-def _replaced(settings: SharedSettings, pool: PoolReplacement) -> tuple[PoolReference, ...]:
-    """The references after the replacement. If the list already has the new pool, the references to both pools are
-    joined, at the position of the first."""
-    if pool.new is None or pool.old not in settings.pool_names:
-        return tuple(ref for ref in settings.pools if ref.pool != pool.old)
-    affected = [ref for ref in settings.pools if ref.pool in (pool.old, pool.new)]
+def _with_pool_replaced(settings: SharedSettings, replacement: PoolReplacement) -> tuple[PoolReference, ...]:
+    """The pool references after the replacement. If the list already has the new pool, the references to the old and
+    the new pool are merged into one, which takes the earlier of their positions."""
+    if replacement.new is None or replacement.old not in settings.pool_names:
+        return tuple(ref for ref in settings.pools if ref.pool != replacement.old)
+    affected = [ref for ref in settings.pools if ref.pool in (replacement.old, replacement.new)]
     references = [ref for ref in settings.pools if ref not in affected]
-    joined = _joined(affected, pool.new, by_weight=find_policy(settings.policy).by_weight)
-    references.insert(settings.pools.index(affected[0]), joined)
+    merged = _merge(affected, replacement.new, by_weight=find_policy(settings.policy).by_weight)
+    references.insert(settings.pools.index(affected[0]), merged)
     return tuple(references)
 
 
-def _joined(references: Sequence[PoolReference], pool: str, *, by_weight: bool) -> PoolReference:
+def _merge(references: Sequence[PoolReference], pool: str, *, by_weight: bool) -> PoolReference:
+    """One reference to `pool` with the lowest serial and all lines. Weights are added if the policy uses them."""
     first = min(references, key=lambda ref: ref.serial)
     lines = tuple(dict.fromkeys(line for ref in references for line in ref.lines))
     weight = min(sum(ref.weight for ref in references), MAX_WEIGHT) if by_weight else first.weight

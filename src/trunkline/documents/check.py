@@ -39,14 +39,14 @@ from trunkline.policies import all_policies, find_policy
 from trunkline.reasons.reason import Reason
 
 MAX_SUGGESTIONS = 5
-"""Similar names are searched for this many missing references; for thousands it would take minutes."""
+"""Similar names are suggested only for the first few problems: searching them for thousands would take minutes."""
 
 MAX_LIST_LENGTH = 65_535
 """The engine stores positions of pools and addresses in 16 bits, so the settings cannot allow longer lists."""
 
 KINDS_AFFECTING_ALL = (Zone.kind, CustomLine.kind, Settings.kind, ContactGroup.kind)
-"""A change of these kinds can affect any document. Access domains do not name their zone, limits apply to all, and
-references to custom lines and contact groups are not indexed."""
+"""After a change of one of these kinds, all documents are checked: access domains do not name their zone, the limits in
+the settings apply to every document, and references to custom lines and contact groups are not indexed."""
 
 _INVISIBLE = re.compile("[\x00-\x1f\x7f-\x9f\u00ad\u200b\u200e\u200f\u2028-\u202e\u2060-\u2069\ufeff]")
 """Control, invisible and bidirectional characters. Joiners (U+200C, U+200D) are allowed, because some scripts need
@@ -61,8 +61,8 @@ _PLAIN_DOMAIN_NAME = re.compile(r"(?:\*\.)?[a-z0-9_.-]*[a-z]")
 def check(config: Config, known_lines: Container[str], changed: Iterable[Key] | None = None) -> list[Problem]:
     """Every problem between the documents of a config. `known_lines` are the codes of the built-in lines.
 
-    With `changed`, only the documents that these changes can affect are checked. The source of a problem is "kind key",
-    because the file that a document came from is not known at this point.
+    With `changed`, only the documents that these changes can affect are checked. Each problem names its source by the
+    document's kind and key, as in "pool Global", because the document's file is not known at this point.
     """
     problems: list[Problem] = []
     once_per_settings = OncePerSettings()
@@ -76,7 +76,8 @@ def check(config: Config, known_lines: Container[str], changed: Iterable[Key] | 
 
 
 def refused_names(documents: Iterable[Document], before: Mapping[tuple[str, str], Document]) -> list[Problem]:
-    """Problems in the names of new documents, and in query names of monitors that were changed."""
+    """Problems in the names of new documents, and in new or changed query names of monitors. `before` has the stored
+    documents."""
     problems: list[Problem] = []
     for document in documents:
         stored = before.get((document.kind, document.key))
@@ -85,7 +86,7 @@ def refused_names(documents: Iterable[Document], before: Mapping[tuple[str, str]
                 problems.append(Problem(f"{document.kind} {document.key}", "name", reason))
         query_name = getattr(document, "query_name", None) if document.kind == Monitor.kind else None
         if query_name and query_name != getattr(stored, "query_name", None):
-            for reason in _not_a_domain_name(query_name):
+            for reason in _domain_name_problems(query_name):
                 problems.append(Problem(f"{document.kind} {document.key}", "query_name", reason))
     return problems
 
@@ -99,11 +100,11 @@ def _has_plain_name(document: Document) -> bool:
 
 
 def invisible_characters(name: str) -> Iterator[Reason]:
-    """Refuses invisible characters, because users could not type the name."""
+    """Yields a reason if the name has an invisible character, because users could not type such a name."""
     if invisible := _INVISIBLE.search(name):
         reason = Reason("invisible_character", given=repr(name), character=f"U+{ord(invisible[0]):04X}")
-        plain = _INVISIBLE.sub("", name)
-        yield reason.with_remedy(Reason("write", name=plain)) if plain else reason
+        visible_name = _INVISIBLE.sub("", name)
+        yield reason.with_remedy(Reason("write", name=visible_name)) if visible_name else reason
 
 
 def _problems_of(
@@ -146,12 +147,12 @@ def _problems_of(
 def _settings_problems(settings: Settings, config: Config) -> FieldProblems:
     if settings.alerts.time_zone and not settings.alerts.zone:
         yield FieldProblem("alerts.time_zone", Reason("unknown_time_zone", name=settings.alerts.time_zone))
-    yield from _missing("alert_groups", "contact_group", settings.alert_groups, config.contact_groups)
+    yield from _missing_references("alert_groups", "contact_group", settings.alert_groups, config.contact_groups)
 
 
 def _monitor_problems(monitor: Monitor, config: Config) -> FieldProblems:
     yield from monitor.problems()
-    yield from _missing("places", "place", monitor.places, config.location_documents)
+    yield from _missing_references("places", "place", monitor.places, config.location_documents)
     referrers = config.addresses_of_monitor.get(monitor.name, ())
     yield from _above_limit("", len(referrers), "references_per_monitor", config)
 
@@ -164,7 +165,7 @@ def _address_problems(address: Address, config: Config) -> FieldProblems:
 
 
 def _task_list_problems(address: Address, config: Config) -> FieldProblems:
-    """An address may have a monitor twice, but for different ports."""
+    """Problems in the monitors of an address. A monitor may be listed twice, but only with different ports."""
     tasks: list[tuple[str, int | None]] = []
     for index, ref in enumerate(address.monitors):
         monitor = config.monitors.get(ref.monitor)
@@ -174,13 +175,14 @@ def _task_list_problems(address: Address, config: Config) -> FieldProblems:
         else:
             yield from _task_problems(f"monitors.{index}", ref, monitor, address)
     yield from duplicate_members("monitors", "monitor", tasks)
-    yield from _above_limit("monitors", len({name for name, _ in tasks}), "monitors_per_address", config)
+    monitor_names = {name for name, _ in tasks}
+    yield from _above_limit("monitors", len(monitor_names), "monitors_per_address", config)
     ports = {port for name, port in tasks if port and name in config.monitors}
     yield from _above_limit("monitors", len(ports), "ports_per_address", config)
 
 
 def _task_problems(field: str, ref: MonitorReference, monitor: Monitor, address: Address) -> FieldProblems:
-    """Whether the monitor can check this address: its port, and its IP version."""
+    """Problems that keep the monitor from checking this address: a missing or needless port, or another IP version."""
     if not monitor.takes_port and ref.port is not None:
         reason = Reason("monitor_without_port", monitor=ref.monitor, protocol=monitor.protocol)
         yield FieldProblem(f"{field}.port", reason)
@@ -194,7 +196,7 @@ def _task_problems(field: str, ref: MonitorReference, monitor: Monitor, address:
 
 def _pool_problems(pool: Pool, config: Config, known_lines: Container[str]) -> FieldProblems:
     yield from duplicate_members("addresses", "address", [(ref.address, None) for ref in pool.addresses])
-    endpoints: dict[str, str] = {}
+    address_by_endpoint: dict[str, str] = {}
     for index, ref in enumerate(pool.addresses):
         field = f"addresses.{index}.address"
         address = config.addresses.get(ref.address)
@@ -203,9 +205,9 @@ def _pool_problems(pool: Pool, config: Config, known_lines: Container[str]) -> F
             continue
         if mismatch := _type_mismatch(address, pool):
             yield FieldProblem(field, mismatch)
-        first = endpoints.setdefault(address.endpoint, ref.address)
-        if first != ref.address:
-            reason = Reason("same_endpoint", name=ref.address, endpoint=address.endpoint, other=first)
+        first_address = address_by_endpoint.setdefault(address.endpoint, ref.address)
+        if first_address != ref.address:
+            reason = Reason("same_endpoint", name=ref.address, endpoint=address.endpoint, other=first_address)
             yield FieldProblem(field, reason)
     yield from _above_limit("addresses", len(pool.addresses), "addresses_per_pool", config)
     referrers = config.domains_of_pool.get(pool.name, ())
@@ -221,8 +223,9 @@ def _type_mismatch(address: Address, pool: Pool) -> Reason | None:
         return None
     if address.type == "domain":
         return Reason("name_in_ip_pool", name=address.name, wanted=pool.type)
-    default = pool.type if pool.type == Pool.model_fields["type"].default else None
-    return Reason("address_of_other_type", name=address.name, type=address.type, wanted=pool.type, default=default)
+    # The message mentions a default type, because the operator may have forgotten to set the pool's type.
+    default_type = pool.type if pool.type == Pool.model_fields["type"].default else None
+    return Reason("address_of_other_type", name=address.name, type=address.type, wanted=pool.type, default=default_type)
 
 
 def _steering_problems(domain: SteeringSettings, config: Config, known_lines: Container[str]) -> FieldProblems:
@@ -237,7 +240,7 @@ def _steering_problems(domain: SteeringSettings, config: Config, known_lines: Co
             reason = Reason("pool_of_other_type", name=ref.pool, held=pool.type, type=domain.type, wanted=wanted)
             yield FieldProblem(f"pools.{index}.pool", reason)
     yield from _mixed_type_problems(domain, config)
-    yield from _missing("alert_groups", "contact_group", domain.alert_groups, config.contact_groups)
+    yield from _missing_references("alert_groups", "contact_group", domain.alert_groups, config.contact_groups)
     yield from _above_limit("pools", len(domain.pools), "pools_per_access_domain", config)
 
 
@@ -249,17 +252,19 @@ def _mixed_type_problems(domain: SteeringSettings, config: Config) -> FieldProbl
     cname_pools = [(index, pool.name) for index, pool in pools if pool.type == "domain"]
     ip_pools = [(index, pool.name) for index, pool in pools if pool.type != "domain"]
     if cname_pools and ip_pools:
-        index, name = ip_pools[0]
-        other_index, other = cname_pools[0]
-        policies = tuple(name for name, policy in all_policies().items() if not policy.several)
-        reason = Reason("pools_of_two_types", policy=domain.policy, name=name, other=other, policies=policies)
-        yield FieldProblem(f"pools.{max(index, other_index)}.pool", reason)
+        ip_index, ip_pool = ip_pools[0]
+        cname_index, cname_pool = cname_pools[0]
+        alternatives = tuple(name for name, policy in all_policies().items() if not policy.several)
+        reason = Reason(
+            "pools_of_two_types", policy=domain.policy, name=ip_pool, other=cname_pool, policies=alternatives
+        )
+        yield FieldProblem(f"pools.{max(ip_index, cname_index)}.pool", reason)
 
 
 def _line_problems(field: str, shares: Iterable[Share], config: Config, known_lines: Container[str]) -> FieldProblems:
     for index, share in enumerate(shares):
         for code in share.lines:
-            if code not in known_lines:
+            if code not in known_lines:  # rare; `_unknown_lines` then checks all lines of the member
                 yield from _unknown_lines(f"{field}.{index}.lines", share.lines, config, known_lines)
                 break
 
@@ -270,14 +275,14 @@ def _unknown_lines(field: str, codes: Iterable[str], config: Config, known_lines
             yield FieldProblem(f"{field}.{number}", Reason("line_missing", name=code))
 
 
-def _missing(field: str, kind: str, names: Sequence[str], known: Collection[str]) -> FieldProblems:
+def _missing_references(field: str, kind: str, names: Sequence[str], existing_names: Collection[str]) -> FieldProblems:
     for index, name in enumerate(names):
-        if name not in known:
-            yield missing(f"{field}.{index}", kind, name, known)
+        if name not in existing_names:
+            yield missing(f"{field}.{index}", kind, name, existing_names)
 
 
 def _above_limit(field: str, count: int, setting: str, config: Config) -> Sequence[FieldProblem]:
-    """A problem if more documents refer to each other than the settings allow."""
+    """A problem if `count` references exceed the limit named `setting`. An empty `field` means the whole document."""
     limit: int = getattr(config.settings.limits, setting)
     if count > MAX_LIST_LENGTH and field in ("pools", "addresses"):
         return [FieldProblem(field, Reason("list_too_long", field=field, count=count, limit=MAX_LIST_LENGTH))]
@@ -287,7 +292,7 @@ def _above_limit(field: str, count: int, setting: str, config: Config) -> Sequen
 
 
 def _affected(config: Config, changed: Iterable[Key] | None) -> Iterable[Document]:
-    """The documents to check; all of them without `changed`."""
+    """The documents that the changes can affect, or all documents if `changed` is None."""
     keys = None if changed is None else set(changed)
     if keys is None or any(kind in KINDS_AFFECTING_ALL for kind, _ in keys):
         return config.documents.values()
@@ -300,8 +305,8 @@ def _affected(config: Config, changed: Iterable[Key] | None) -> Iterable[Documen
 
 
 def _neighbours(document: Document) -> Iterator[Key]:
-    """The documents that a document refers to, because they may now exceed a limit. For an access domain also the
-    others with the same name."""
+    """The documents that a document refers to, because they may now have too many referrers. For an access domain, the
+    access domains with the same name and any type are included too."""
     match document:
         case Address():
             yield from ((Monitor.kind, ref.monitor) for ref in document.monitors)
@@ -318,12 +323,12 @@ def _name_problems(document: Document) -> Iterator[Reason]:
         if quoted := _IN_QUOTES.fullmatch(document.name):
             yield Reason("name_in_quotes", given=document.name, remedy=Reason("write", name=quoted[1]))
         return
-    yield from _not_a_domain_name(document.name)
+    yield from _domain_name_problems(document.name)
     if isinstance(document, AccessDomain) and "*" in document.name.removeprefix("*."):
         yield Reason("misplaced_wildcard", name=document.name)
 
 
-def _not_a_domain_name(name: str) -> Iterator[Reason]:
+def _domain_name_problems(name: str) -> Iterator[Reason]:
     name = name.removesuffix(".")
     if is_address(name):
         yield Reason("address_as_name", name=name)

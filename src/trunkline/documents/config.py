@@ -35,14 +35,14 @@ from trunkline.documents.zones.zone import Zone
 D = TypeVar("D", bound=Document)
 
 MAX_STEPS = 64
-"""A config knows this many of the changes that led to it."""
+"""A config remembers at most this many of the latest changes that led to it."""
 
-MAX_INSERTED = 100
+MAX_INSERTED_KEYS = 100
 """After more changes than this at once, sorting all keys again is faster than inserting each key."""
 
-_NOTHING: Mapping[str, Document] = MappingProxyType({})
+_NO_DOCUMENTS: Mapping[str, Document] = MappingProxyType({})
 
-_WITH_DEPENDENTS = (
+_KINDS_WITH_DEPENDENTS = (
     Override.kind,
     node_documents.ActiveMember.kind,
     node_documents.Ranking.kind,
@@ -58,7 +58,7 @@ _WITH_DEPENDENTS = (
 class _Step(NamedTuple):
     """One change: the identity of the config that it was applied to, and the documents that it wrote or deleted.
 
-    The keys keep the order of the change, which is their order in memory. Very many keys are read much faster that way.
+    The keys are kept in the order of the change. That is also their order in memory, in which reading is much faster.
     """
 
     base: object
@@ -68,7 +68,7 @@ class _Step(NamedTuple):
 
 def _of_kind(model: type[D]) -> cached_property[Mapping[str, D]]:
     """The documents of a kind by key. If two configs return the same mapping object, all these documents are equal."""
-    return cached_property(lambda config: cast(Mapping[str, D], config._index.kinds.get(model.kind, _NOTHING)))
+    return cached_property(lambda config: cast(Mapping[str, D], config._index.kinds.get(model.kind, _NO_DOCUMENTS)))
 
 
 def _referrers_to(model: type[Document]) -> cached_property[Referrers]:
@@ -79,8 +79,8 @@ def _referrers_to(model: type[Document]) -> cached_property[Referrers]:
 class Config:
     """All documents by kind and key. `revisions` holds the store revision at which each one last changed.
 
-    A config never changes: `changed` returns the next one. Both share the parts of their indexes that are the same, so
-    that the cost of a change does not depend on the number of documents.
+    A config is immutable: `changed` returns the next config. The two share the unchanged parts of their indexes, so the
+    cost of a change does not depend on the number of documents.
     """
 
     revision: int = 0
@@ -96,8 +96,10 @@ class Config:
     def changed(
         self, put: Iterable[Document], removed: Iterable[Key], revision: int, written: Mapping[Key, int] | None = None
     ) -> Config:
-        """The next config, with some documents written and others removed. `written` holds the revisions at which they
-        were written, if these differ from `revision`."""
+        """The next config, with the documents in `put` written and the keys in `removed` deleted.
+
+        Written documents get the revision `revision`, unless `written` has another revision for their key.
+        """
         put_by_key = {(document.kind, document.key): document for document in put}
         deleted = [key for key in removed if key in self.documents and key not in put_by_key]
         revisions = dict.fromkeys(put_by_key, revision)
@@ -105,7 +107,8 @@ class Config:
             revisions.update({key: written[key] for key in put_by_key if key in written})
         documents = with_changes(self.documents, put_by_key, deleted)
         after = Config(revision, documents, with_changes(self.revisions, revisions, deleted))
-        step = _Step(self._identity, revisions, dict.fromkeys(deleted))
+        step = _Step(base=self._identity, written=revisions, deleted=dict.fromkeys(deleted))
+        # Fill the cached properties of the next config, which would otherwise be computed from scratch.
         after.__dict__["_index"] = self._index.changed(put_by_key, deleted)
         after.__dict__["_steps"] = (*self._steps, step)[-MAX_STEPS:]
         after.__dict__["_sorted"] = _sorted_after(self, chain(put_by_key, deleted), after)
@@ -114,27 +117,32 @@ class Config:
         return after
 
     def is_after(self, before: Config, keys: Collection[Key]) -> bool:
-        """Whether this is the next config after `before`, and exactly these distinct documents were written or
-        removed."""
-        last = self._steps[-1] if self._steps else None
-        if last is None or last.base is not before._identity or len(keys) != len(last.written) + len(last.deleted):
+        """Whether this config came from `before` in one change that wrote or removed exactly these `keys`, which must
+        have no duplicates."""
+        if not self._steps:
             return False
-        return all(key in last.written or key in last.deleted for key in keys)
+        last_step = self._steps[-1]
+        if last_step.base is not before._identity:
+            return False
+        if len(keys) != len(last_step.written) + len(last_step.deleted):
+            return False
+        return all(key in last_step.written or key in last_step.deleted for key in keys)
 
     def is_derived_from(self, before: Config) -> bool:
-        """Whether changes of `before` are known to have led to this config. A config that was read from the store again
-        may have another history."""
+        """Whether this config is `before`, or is known to have come from it through `changed`. A config that was
+        reloaded from the store may have another history."""
         return self is before or any(step.base is before._identity for step in self._steps)
 
     def written(self, revision: int) -> Config:
-        """A copy in which the documents of the last change have the revision at which they were written."""
+        """A copy for use after the store has written the last change: the config and the documents of that change get
+        the `revision` that the store assigned."""
         revisions = dict.fromkeys(self._steps[-1].written, revision)
         after = Config(revision, self.documents, with_changes(self.revisions, revisions))
         after.__dict__.update(_index=self._index, _steps=self._steps, _sorted=self._sorted)
         return after
 
     def indexed(self) -> Config:
-        """Creates the indexes, which otherwise happens at their first use, and returns self. Call it in a thread."""
+        """Builds the indexes now instead of at their first use, and returns self. This is slow: call it in a thread."""
         _ = self._index
         return self
 
@@ -146,7 +154,7 @@ class Config:
 
     def of_kind(self, kind: str) -> Mapping[str, Document]:
         """The documents of a kind, by key."""
-        return self._index.kinds.get(kind, _NOTHING)
+        return self._index.kinds.get(kind, _NO_DOCUMENTS)
 
     def count(self, kind: str) -> int:
         """The number of documents of a kind."""
@@ -168,7 +176,7 @@ class Config:
 
     @cached_property
     def _steps(self) -> tuple[_Step, ...]:
-        """The latest changes that led to this config."""
+        """The latest changes that led to this config. `changed` fills this cached property."""
         return ()
 
     zones = _of_kind(Zone)
@@ -187,20 +195,20 @@ class Config:
     node_schemas = _of_kind(node_documents.NodeSchema)
     """What the release of each node can read, by location."""
     active_members = _of_kind(node_documents.ActiveMember)
-    """The member that answers now, for each list that does not return to an earlier member when that recovers. The key
-    is the owner of the list: `access_domain gtm.example.com/A`, or `pool Global`."""
+    """The member in use for each non-preemptive sequence, which does not return to an earlier member that recovers. The
+    key is the owner of the list: `access_domain gtm.example.com/A`, or `pool Global`."""
     rankings = _of_kind(node_documents.Ranking)
     """The order of the members of lists with the policy `fastest`, by the owner of the list."""
     found_lines = _of_kind(node_documents.FoundLines)
     """For each location, the lines of the IP address that it reports from."""
     last_good = _of_kind(node_documents.LastGood)
-    """The addresses that were available last, by the access domain's key."""
+    """The addresses that were most recently available, by the access domain's key."""
     zone_keys = _of_kind(ZoneKeys)
     """The keys of signed zones, by zone."""
     zone_deletions = _of_kind(node_documents.ZoneDeletion)
-    """The last deletion that changed the copies of a zone, by zone."""
+    """For each zone, the latest deletion of a document that changed the records that its secondaries get."""
     kept_serials = _of_kind(node_documents.KeptSerial)
-    """The serials that zones continue from, by zone."""
+    """For each zone, the SOA serial from which it continues counting, so that its serial never decreases."""
 
     pools_of_address = _referrers_to(Address)
     """Address name → names of the pools that refer to it."""
@@ -217,23 +225,24 @@ class Config:
         return self._index.flattened
 
     def hosts_of(self, address: Address) -> tuple[Host, ...]:
-        """What to resolve for a flattened address: the record types of its pools, or A while it is in no pool."""
+        """The hosts to resolve for a flattened address: its name with the record type of each pool that it is in, or
+        with the type A if it is in no pool."""
         hosts = {self.host_in(pool, address) for pool in self.pools_of_address.get(address.name, ())}
         return tuple(sorted(hosts)) or (Host(address.endpoint, "A"),)
 
     def addresses_with(self, hosts: Collection[Host]) -> list[str]:
-        """The names of the flattened addresses that have the name of one of these hosts."""
+        """The names of the flattened addresses whose endpoint is the name of one of these hosts."""
         names = {host.name for host in hosts}
         return [name for name, address in self.flattened.items() if address.endpoint in names] if names else []
 
     def host_in(self, pool: str, address: Address) -> Host:
-        """What a flattened address stands for in the pool of that name."""
+        """The host to resolve for a flattened address in the pool named `pool`. The pool's type decides A or AAAA."""
         return Host(address.endpoint, TYPE_OF_POOL.get(self.pools[pool].type, "A"))
 
     @cached_property
     def aliases(self) -> Mapping[str, Alias]:
         """The ALIAS records of all zones, by keys like those of access domains: example.com/A and example.com/AAAA.
-        A record is left out if its name belongs to another hosted zone, below its own."""
+        A record is left out if its name belongs to a child zone that is hosted too."""
         aliases = {}
         for zone in self.zones.values():
             for key, alias in zone.aliases.items():
@@ -244,14 +253,15 @@ class Config:
 
     @cached_property
     def answered_names(self) -> Mapping[str, str]:
-        """The names of enabled access domains and all names above them, each with one of these access domains."""
+        """Maps the name of each enabled access domain, and each ancestor of that name, to the name of one enabled
+        access domain at or below it."""
         names: dict[str, str] = {}
         for domain in self.access_domains.values():
             if not domain.enabled:
                 continue
             for name in with_parents(domain.name):
                 if name in names:
-                    break
+                    break  # its ancestors were added with it
                 names[name] = domain.name
         return names
 
@@ -267,7 +277,7 @@ class Config:
 
     @cached_property
     def serial_skip(self) -> node_documents.SerialSkip:
-        """How far all serials are ahead of the revisions."""
+        """The offset that is added to revisions to get the SOA serials of zones."""
         stored = self.documents.get((node_documents.SerialSkip.kind, node_documents.NO_SKIP.key))
         return stored if isinstance(stored, node_documents.SerialSkip) else node_documents.NO_SKIP
 
@@ -290,16 +300,20 @@ class Config:
         return stored if isinstance(stored, Settings) else DEFAULT_SETTINGS
 
     def referrers(self, kind: str, key: str) -> tuple[Key, ...]:
-        """The documents that refer to this one. For an override, active member, ranking or last good record: the
-        document that it is about."""
+        """The keys of the documents that refer to the document with this kind and key.
+
+        An override, active member, ranking or last good record is treated as if the document that it is about referred
+        to it, because that document depends on it.
+        """
         if kind in REFERRER:
             return tuple([(REFERRER[kind], name) for name in self._index.referrers[kind].get(key, ())])
         match kind:
             case "override":
                 return (("address", key),) if key in self.addresses else ()
-            case "incumbent" | "ranking":
-                owner, _, name = key.partition(" ")
-                return ((owner, name),) if (owner, name) in self.documents else ()
+            case "incumbent" | "ranking":  # "incumbent" is the stored kind of ActiveMember
+                owner_kind, _, owner_key = key.partition(" ")
+                owner = (owner_kind, owner_key)
+                return (owner,) if owner in self.documents else ()
             case "last_good":
                 return (("access_domain", key),) if key in self.access_domains else ()
         return ()
@@ -310,9 +324,9 @@ class Config:
         return {(kind, name) for kind in names for name in names[kind]}
 
     def dependent_names(self, keys: Iterable[Key]) -> dict[str, Names]:
-        """The `dependents` by kind, which is faster for very many."""
+        """Like `dependents`, but returns the names grouped by kind, which is faster for very many documents."""
         names = names_by_kind(keys)
-        for kind in _WITH_DEPENDENTS:
+        for kind in _KINDS_WITH_DEPENDENTS:
             if kind not in names:
                 continue
             if kind in REFERRER:  # much faster than `referrers` for very many documents
@@ -330,8 +344,8 @@ class Config:
     def zone_of(self, name: str) -> Zone | None:
         """The hosted zone of a domain name: the closest enclosing one."""
         zones = self.zones
-        if "\\" in name:
-            return next((zones[above] for above in with_parents(name) if above in zones), None)
+        if "\\" in name:  # an escaped dot does not end a label
+            return next((zones[ancestor] for ancestor in with_parents(name) if ancestor in zones), None)
         while name and name not in zones:
             name = name.partition(".")[2]
         return zones.get(name)
@@ -346,7 +360,7 @@ def _sorted_after(before: Config, changed: Iterable[Key], after: Config) -> dict
     for kind, names in names_by_kind(changed).items():
         if kind not in sorted_keys:
             continue
-        if len(names) > MAX_INSERTED:
+        if len(names) > MAX_INSERTED_KEYS:
             del sorted_keys[kind]
             continue
         added = [name for name in names if name not in before.of_kind(kind)]
@@ -367,7 +381,7 @@ def differences(before: Config, after: Config, kinds: Collection[str] | None = N
     If `after` was derived from `before` in a few steps, only documents in these steps are compared. The keys are in the
     order in which they were written.
     """
-    touched: Iterable[Key] = chain.from_iterable(_touched(before, after))
+    touched: Iterable[Key] = chain.from_iterable(_touched_keys(before, after))
     if kinds is not None:
         touched = [(kind, name) for kind, name in touched if kind in kinds]
     old_document = before.documents.get
@@ -377,32 +391,35 @@ def differences(before: Config, after: Config, kinds: Collection[str] | None = N
 
 def count_changes(before: Config, after: Config) -> int:
     """An upper bound for the number of documents that differ between two configs. Much faster than `differences`."""
-    return sum(map(len, _touched(before, after)))
+    return sum(map(len, _touched_keys(before, after)))
 
 
-def _touched(before: Config, after: Config) -> Sequence[Collection[Key]]:
-    """The keys of each step between two configs; all keys of both if the steps are not known."""
-    for number, step in enumerate(after._steps):
+def _touched_keys(before: Config, after: Config) -> Sequence[Collection[Key]]:
+    """Collections of the keys that may differ between two configs: the written and the deleted keys of each step from
+    `before` to `after`. If those steps are not known, all keys of both configs."""
+    for index, step in enumerate(after._steps):
         if step.base is before._identity:
-            return [keys for later in after._steps[number:] for keys in (later.written, later.deleted)]
+            steps_since = after._steps[index:]
+            return [keys for later_step in steps_since for keys in (later_step.written, later_step.deleted)]
     return before.documents, after.documents
 
 
 def with_other_hosts(before: Config, after: Config) -> list[str]:
-    """The flattened addresses that are resolved for other record types, because their pools have changed."""
+    """The names of the flattened addresses whose hosts differ between two configs. For example, an address that was
+    added to an IPv6 pool is now also resolved for AAAA."""
     if before.pools is after.pools:
         return []
     return [name for name, address in after.flattened.items() if before.hosts_of(address) != after.hosts_of(address)]
 
 
 def affected_names(before: Config, after: Config) -> dict[str, Names]:
-    """By kind, the keys of the documents that differ, and of all that refer to them in either config, directly or
-    indirectly."""
+    """The documents that differ between two configs, and all documents that refer to them in either config, directly or
+    indirectly. Returns their keys grouped by kind."""
     changed = [*differences(before, after)]
     changed += [(Address.kind, name) for name in with_other_hosts(before, after)]
     names = after.dependent_names(changed)
-    existed = [key for key in changed if key in before.documents]
-    for kind, former_names in before.dependent_names(existed).items():
+    keys_that_existed = [key for key in changed if key in before.documents]
+    for kind, former_names in before.dependent_names(keys_that_existed).items():
         names.setdefault(kind, {}).update(former_names)
     return names
 

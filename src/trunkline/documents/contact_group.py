@@ -40,7 +40,7 @@ DomainEvent = Literal["addr_alert", "addr_resume", "addr_pool_unavailable", "add
 DOMAIN_EVENTS: tuple[DomainEvent, ...] = get_args(DomainEvent)
 
 MAX_GROUPS = 5
-"""Contact groups that can receive one event."""
+"""The maximum number of contact groups that receive one event."""
 
 Groups = Annotated[tuple[Name, ...], Field(max_length=MAX_GROUPS)]
 
@@ -70,8 +70,10 @@ class Channel(Part):
     events: tuple[Event, ...] = Field((), description="the only events that it receives; default: all")
 
     def wants(self, event: Event, severity: Severity) -> bool:
-        """Whether this channel receives an alert of its group with this event and severity."""
-        return self.severity in (severity, Severity.WARNING) and (not self.events or event in self.events)
+        """Whether this channel receives an alert with this event and severity when its group is alerted."""
+        is_severe_enough = self.severity in (Severity.WARNING, severity)
+        wants_event = not self.events or event in self.events
+        return is_severe_enough and wants_event
 
     @model_validator(mode="after")
     def _has_one_url(self) -> Self:

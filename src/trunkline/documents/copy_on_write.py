@@ -1,4 +1,4 @@
-"""Changed copies of large mappings. They share what did not change, so that a change costs only its own size."""
+"""Changed copies of large mappings. A copy shares all unchanged entries, so its cost depends only on the change."""
 
 from __future__ import annotations
 
@@ -14,10 +14,10 @@ V = TypeVar("V")
 T = TypeVar("T")
 
 MAX_COPIED_SIZE = 1000
-"""Copying a dictionary of up to this size takes about 10 microseconds."""
+"""A dictionary of up to this size is simply copied, which takes about 10 microseconds."""
 
-ENTRIES_PER_CHANGE = 16
-"""If more than one in this many entries has changed, all entries are copied into a new dictionary."""
+MIN_ENTRIES_PER_CHANGE = 16
+"""If more than one entry in 16 has changed, sharing ends: all entries are copied into a new dictionary."""
 
 
 class _Mark(Enum):
@@ -37,45 +37,51 @@ def with_changes(before: Mapping[K, V], put: Mapping[K, V], removed: Iterable[K]
         return before
     if not before:
         return dict(put)
-    base, changes = (before._base, before._changes) if isinstance(before, _ChangedMapping) else (before, {})
-    all_changes: dict[K, V | _Mark] = {**changes, **put}
+    if isinstance(before, _ChangedMapping):
+        base = before._base
+        earlier_changes = before._changes
+    else:
+        base = before
+        earlier_changes = {}
+    all_changes: dict[K, V | _Mark] = {**earlier_changes, **put}
     for key in deleted:
         if key in base:
             all_changes[key] = _Mark.REMOVED
         else:
             del all_changes[key]
-    if len(base) <= MAX_COPIED_SIZE or len(all_changes) > len(base) // ENTRIES_PER_CHANGE:
+    if len(base) <= MAX_COPIED_SIZE or len(all_changes) > len(base) // MIN_ENTRIES_PER_CHANGE:
         return _merged(base, all_changes)
-    added = sum(key not in before for key in put)
-    return _ChangedMapping(base, all_changes, len(before) + added - len(deleted))
+    added_count = sum(key not in before for key in put)
+    return _ChangedMapping(base, all_changes, len(before) + added_count - len(deleted))
 
 
 def changed_keys(before: Mapping[K, V], after: Mapping[K, V]) -> set[K]:
-    """The keys whose values are not the same object in both. For a copy with few changes, only these are compared."""
+    """The keys whose values are not the same object in both mappings. If the mappings share their unchanged entries,
+    only the changed entries are compared."""
     if is_copy(before, after):
-        old = before._changes if isinstance(before, _ChangedMapping) else {}
-        keys: Iterable[K] = old.keys() | cast(_ChangedMapping[K, V], after)._changes.keys()
+        earlier_changes = before._changes if isinstance(before, _ChangedMapping) else {}
+        keys: Iterable[K] = earlier_changes.keys() | cast(_ChangedMapping[K, V], after)._changes.keys()
     else:
         keys = before.keys() | after.keys()
     return {key for key in keys if before.get(key) is not after.get(key)}
 
 
 def is_copy(before: Mapping[K, V], after: Mapping[K, V]) -> bool:
-    """Whether two mappings share what did not change."""
+    """Whether `after` shares its unchanged entries with `before`."""
     base = before._base if isinstance(before, _ChangedMapping) else before
     return isinstance(after, _ChangedMapping) and after._base is base
 
 
 def _merged(base: Mapping[K, V], changes: Mapping[K, V | _Mark]) -> dict[K, V]:
     merged = {**base, **changes}
-    removed = _Mark.REMOVED
+    removed = _Mark.REMOVED  # a local variable is faster in the loop
     for key in [key for key, value in changes.items() if value is removed]:
         del merged[key]
     return cast(dict[K, V], merged)
 
 
 class _ChangedMapping(Mapping[K, V]):
-    """A dictionary that is shared with other mappings, and the changes to it."""
+    """A base dictionary that is shared with other mappings, together with this mapping's changes to it."""
 
     __slots__ = ("_base", "_changes", "_length")
 
@@ -127,8 +133,9 @@ class _ChangedMapping(Mapping[K, V]):
 
     def each_value(self) -> Iterator[V]:
         """Iterates over the values without a call of `__getitem__` for each, which is much faster."""
-        present = map(self._changes.get, self._base, self._base.values())
-        remaining = filter(partial(is_not, _Mark.REMOVED), present)
+        # For each key of the base, this calls `self._changes.get(key, value_in_base)`.
+        current_values = map(self._changes.get, self._base, self._base.values())
+        remaining = filter(partial(is_not, _Mark.REMOVED), current_values)
         added = [value for key, value in self._changes.items() if key not in self._base]
         return cast(Iterator[V], chain(remaining, added))
 

@@ -1,4 +1,4 @@
-"""Finds out which names lead to each other, in time that is linear in the size of the graph."""
+"""Finds cycles in a graph of names, such as CNAME loops, in time that is linear in the size of the graph."""
 
 from __future__ import annotations
 
@@ -6,18 +6,21 @@ from collections.abc import Callable, Iterable
 
 
 class Cycles:
-    """The strongly connected components of a graph (Tarjan's algorithm). The graph is read only as far as calls of
-    `leads_back` need it, and each name once. `successors` returns the names that a name leads to directly."""
+    """The strongly connected components of a graph (Tarjan's algorithm).
+
+    `successors` returns the names that a name points to directly. It is called at most once for each name, and only
+    for the names that `leads_back` has to visit.
+    """
 
     def __init__(self, successors: Callable[[str], Iterable[str]]) -> None:
         self._successors = successors
         self._number: dict[str, int] = {}
-        """The order in which names were reached."""
+        """For each visited name, its position in the order of the visits."""
         self._component: dict[str, int] = {}
         """For each finished name, the number of the first name of its component."""
 
     def leads_back(self, successor: str, name: str) -> bool:
-        """Whether there is a way back to a name from one of its successors."""
+        """Whether a path leads from `successor`, which `name` points to, back to `name`."""
         if successor not in self._component:
             self._search(successor)
         return self._component.get(name) == self._component[successor]
@@ -25,7 +28,7 @@ class Cycles:
     def _search(self, start: str) -> None:
         """Depth first, without recursion: a chain can be longer than Python's stack."""
         self._number[start] = len(self._number)
-        lowest = {start: self._number[start]}  # for each name, the earliest unfinished name that it leads to
+        lowest = {start: self._number[start]}  # for each name, the lowest number of an unfinished name that it reaches
         unfinished = [start]
         path = [(start, iter(self._successors(start)))]
         while path:
@@ -33,7 +36,7 @@ class Cycles:
             successor = next(successors, None)
             if successor is None:
                 path.pop()
-                if lowest[name] == self._number[name]:
+                if lowest[name] == self._number[name]:  # `name` is the first of its component, which is now complete
                     while name not in self._component:
                         self._component[unfinished.pop()] = self._number[name]
                 else:

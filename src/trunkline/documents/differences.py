@@ -1,7 +1,7 @@
 """The differences between two versions of a document, field by field, and as text: `ttl 60 → 30`.
 
 Members of lists are identified by name: the weight of the pool North in an access domain is `pools.North.weight`.
-Of a secret, only the fact that it changed is shown.
+If a secret changes, the difference says so, but shows neither value.
 """
 
 from __future__ import annotations
@@ -17,11 +17,11 @@ from trunkline.documents.document import Document, Part
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.reading.secret_values import HIDDEN
 from trunkline.documents.reference import Share
-from trunkline.documents.secrets import SECRET_FIELDS, hidden_field, is_secret_header
+from trunkline.documents.secrets import SECRET_FIELDS, is_secret_header, redact_field
 from trunkline.documents.zones.zone import RECORD_FIELDS, RecordSet, Zone, changed_records
 
-NAMES = ("pool", "address", "monitor", "title")
-"""Fields that identify members of lists. A member without any is identified by its position."""
+NAME_FIELDS = ("pool", "address", "monitor", "title")
+"""Fields that identify the members of lists. A member that has none of these fields is identified by its position."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,7 +41,7 @@ def field_changes(before: Document, after: Document) -> tuple[FieldChange, ...]:
 def body_changes(kind: str, before: Mapping[str, Any] | None, after: Mapping[str, Any] | None) -> list[FieldChange]:
     """The differences between two bodies as the API returns them. A body is None if the document does not exist.
 
-    Bodies of another version that cannot be parsed are compared by their top-level fields.
+    If a body cannot be parsed because another release wrote it, only the top-level fields are compared.
     """
     if before and after and kind in KINDS:
         try:
@@ -51,20 +51,25 @@ def body_changes(kind: str, before: Mapping[str, Any] | None, after: Mapping[str
             pass
     old = before or {}
     new = after or {}
-    names = [name for name in {**old, **new} if old.get(name) != new.get(name)]
-    return [FieldChange(name, hidden_field(name, old.get(name)), hidden_field(name, new.get(name))) for name in names]
+    changed_names = [name for name in {**old, **new} if old.get(name) != new.get(name)]
+    return [
+        FieldChange(name, before=redact_field(name, old.get(name)), after=redact_field(name, new.get(name)))
+        for name in changed_names
+    ]
 
 
 MAX_LENGTH = 120
-"""Characters shown of a value."""
+"""Values are cut off after this many characters."""
 
 MAX_ENTRIES = 6
-"""Longer lists are not shown whole, only the entries that were added and removed."""
+"""If a list is longer than this, only the entries that were added and removed are shown."""
 
 
 def difference_lines(differences: Iterable[FieldChange], fields: Iterable[str]) -> list[str]:
-    """The changes of one document in a plan, one line per field. Without `differences` only the names of the fields."""
-    return [change_text(change.field, change.before, change.after) for change in differences] or [*fields]
+    """The changes of one document in a plan, one line per field. If `differences` is empty, the lines have only the
+    names in `fields`."""
+    lines = [change_text(change.field, change.before, change.after) for change in differences]
+    return lines or list(fields)
 
 
 def change_text(field: str, before: Any, after: Any) -> str:
@@ -72,16 +77,16 @@ def change_text(field: str, before: Any, after: Any) -> str:
     if before == after == HIDDEN:
         return f"{field} changed {HIDDEN}"
     if before is None and isinstance(after, Mapping | list):
-        return f"+ {field}{_details(after)}"
+        return f"+ {field}{_in_parentheses(after)}"
     if after is None and isinstance(before, Mapping | list):
-        return f"- {field}{_details(before)}"
+        return f"- {field}{_in_parentheses(before)}"
     if isinstance(before, list) and isinstance(after, list) and max(len(before), len(after)) > MAX_ENTRIES:
-        return f"{field} {_entries(before, after)}"
+        return f"{field} {_added_and_removed_text(before, after)}"
     return f"{field} {value_text(before)} → {value_text(after)}"
 
 
 def value_text(value: Any) -> str:
-    """A value as in a document, on one line and without YAML punctuation."""
+    """A value as one line of plain text, without the brackets and quotes of YAML."""
     if isinstance(value, Mapping):
         text = ", ".join(f"{name} {value_text(inner)}" for name, inner in value.items())
     elif isinstance(value, list):
@@ -97,11 +102,11 @@ def value_text(value: Any) -> str:
     return text or "none"
 
 
-def _details(value: Mapping[str, Any] | Sequence[Any]) -> str:
+def _in_parentheses(value: Mapping[str, Any] | Sequence[Any]) -> str:
     return f" ({value_text(value)})" if value else ""
 
 
-def _entries(before: Sequence[Any], after: Sequence[Any]) -> str:
+def _added_and_removed_text(before: Sequence[Any], after: Sequence[Any]) -> str:
     old = set(map(str, before))
     new = set(map(str, after))
     added = [entry for entry in after if str(entry) not in old]
@@ -112,7 +117,8 @@ def _entries(before: Sequence[Any], after: Sequence[Any]) -> str:
 
 def _part_changes(prefix: str, before: Part, after: Part) -> Iterator[FieldChange]:
     fields = {**type(before).model_fields, **type(after).model_fields}
-    for name in [name for name, field in fields.items() if not field.exclude]:
+    serialized_names = [name for name, field in fields.items() if not field.exclude]
+    for name in serialized_names:
         old = getattr(before, name, None)
         new = getattr(after, name, None)
         is_unused = not (old or new) and hasattr(before, name) != hasattr(after, name)  # a field of one protocol only
@@ -137,8 +143,8 @@ def _value_changes(field: str, old: Any, new: Any) -> Iterator[FieldChange]:
                 yield FieldChange(f"{field}.{name}", _shown_header(name, old), _shown_header(name, new))
     else:
         name = field.rpartition(".")[2]
-        before = hidden_field(name, to_jsonable_python(old))
-        after = hidden_field(name, to_jsonable_python(new))
+        before = redact_field(name, to_jsonable_python(old))
+        after = redact_field(name, to_jsonable_python(new))
         yield FieldChange(field, before, after)
 
 
@@ -148,17 +154,22 @@ def _shown_header(name: str, headers: Mapping[str, str]) -> str | None:
 
 
 def _member_changes(field: str, old: Sequence[Part], new: Sequence[Part]) -> Iterator[FieldChange]:
-    """The changes in a list. Serials that only repeat the position are left out, unless the members that are in both
-    lists have another order."""
+    """The changes in a list of members.
+
+    Inserting or removing a member renumbers the members after it. So changed serials are not reported if each serial
+    equals its position, and the members that are in both lists have kept their order.
+    """
     before = _by_name(old)
     after = _by_name(new)
     same_order = [name for name in before if name in after] == [name for name in after if name in before]
-    ignores_serials = same_order and _are_numbered(old) and _are_numbered(new)
+    ignores_serials = same_order and _serials_equal_positions(old) and _serials_equal_positions(new)
     for name in {**before, **after}:
         old_member = before.get(name)
         new_member = after.get(name)
         if old_member is None or new_member is None:
-            yield FieldChange(f"{field}.{name}", _body(old_member, len(old)), _body(new_member, len(new)))
+            old_fields = _shown_fields(old_member, list_length=len(old))
+            new_fields = _shown_fields(new_member, list_length=len(new))
+            yield FieldChange(f"{field}.{name}", old_fields, new_fields)
         elif ignores_serials:
             yield from _part_changes(f"{field}.{name}.", _without_serial(old_member), _without_serial(new_member))
         else:
@@ -168,49 +179,56 @@ def _member_changes(field: str, old: Sequence[Part], new: Sequence[Part]) -> Ite
 def _by_name(members: Iterable[Part]) -> dict[str, Part]:
     """Members by name. A repeated name gets its position appended, as in "web 2"."""
     by_name: dict[str, Part] = {}
-    for serial, member in enumerate(members, start=1):
-        name = _name_of(member) or str(serial)
+    for position, member in enumerate(members, start=1):
+        name = _name_of(member) or str(position)
         if name in by_name:
-            name = f"{name} {serial}"
+            name = f"{name} {position}"
         by_name[name] = member
     return by_name
 
 
 def _name_of(member: Part) -> str | None:
-    for field in NAMES:
+    for field in NAME_FIELDS:
         if name := getattr(member, field, None):
             return str(name)
     return None
 
 
-def _are_numbered(members: Sequence[Part]) -> bool:
-    return all(member.serial == serial for serial, member in enumerate(members, start=1) if isinstance(member, Share))
+def _serials_equal_positions(members: Sequence[Part]) -> bool:
+    return all(
+        member.serial == position for position, member in enumerate(members, start=1) if isinstance(member, Share)
+    )
 
 
 def _without_serial(member: Part) -> Part:
     return member.model_copy(update={"serial": 0}) if isinstance(member, Share) else member
 
 
-def _body(member: Part | None, last: int) -> Any:
-    """The fields of a member except its name, and except a serial that only puts it at the end."""
+def _shown_fields(member: Part | None, list_length: int) -> Any:
+    """The fields of an added or removed member, without its name. The serial is left out if it equals the length of
+    the list, because it then only says that the member is the last."""
     if member is None:
         return None
-    body = hidden_field("", member.model_dump(mode="json", exclude_defaults=True))
-    return {name: value for name, value in body.items() if name not in NAMES and (name, value) != ("serial", last)}
+    body = redact_field(name="", value=member.model_dump(mode="json", exclude_defaults=True))
+    if body.get("serial") == list_length:
+        del body["serial"]
+    return {name: value for name, value in body.items() if name not in NAME_FIELDS}
 
 
 def _record_changes(before: Zone, after: Zone, field: str) -> Iterator[FieldChange]:
-    sides = getattr(before, field), getattr(after, field)
-    removed, added = changed_records(*sides) if before.ttl == after.ttl else sides
-    old = _record_sets(before, removed)
-    new = _record_sets(after, added)
+    old_records = getattr(before, field)
+    new_records = getattr(after, field)
+    if before.ttl == after.ttl:  # otherwise every record set has to be compared
+        old_records, new_records = changed_records(old_records, new_records)
+    old = _record_sets(before, old_records)
+    new = _record_sets(after, new_records)
     for name in sorted(old.keys() | new.keys()):
-        ttl, data = old.get(name, (None, None))
+        old_ttl, old_data = old.get(name, (None, None))
         new_ttl, new_data = new.get(name, (None, None))
-        if data != new_data:
-            yield FieldChange(name, data, new_data)
-        if data and new_data and ttl != new_ttl:
-            ttl_before = before.ttl if ttl is None else ttl
+        if old_data != new_data:
+            yield FieldChange(name, old_data, new_data)
+        if old_data and new_data and old_ttl != new_ttl:
+            ttl_before = before.ttl if old_ttl is None else old_ttl
             ttl_after = after.ttl if new_ttl is None else new_ttl
             yield FieldChange(f"{name} ttl", ttl_before, ttl_after)
 

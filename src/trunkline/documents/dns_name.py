@@ -13,7 +13,7 @@ from pydantic import AfterValidator
 from trunkline.reasons.reason import Reason
 
 _TOP_LABEL = re.compile(r"[a-z0-9_*-]+")
-"""The top-level label of a name that can be delegated. Other labels may contain anything (RFC 2181 section 11)."""
+"""Matches the last label of a name that can be delegated. Other labels may contain anything (RFC 2181 section 11)."""
 
 _URL = re.compile(r"https?:|[a-z]+://")
 _HOST_IN_URL = re.compile(r"(?:https?:/*|[a-z]+://)?(?:[^/@]*@)?([\w*.-]*\w)", re.IGNORECASE)
@@ -24,10 +24,10 @@ TYPOGRAPHIC_QUOTES = re.compile("[\u2018\u2019\u201c\u201d\uff02]")
 
 MAX_LABEL_LENGTH = 63
 MAX_NAME_LENGTH = 253
-"""Characters, in the ASCII form (RFC 1035 section 2.3.4)."""
+"""The maximum number of characters in the ASCII form of a name (RFC 1035 section 2.3.4)."""
 
 _NORMALIZED = re.compile(r"[a-z0-9_*-]{1,63}(?:\.[a-z0-9_*-]{1,63})*")
-"""Matches most names: they are already normalized and have no escapes. Unless too long, they need no parser."""
+"""Matches normalized names without escapes, which most names are. They need no parser unless they are too long."""
 
 
 def normalize_name(text: str) -> str:
@@ -38,15 +38,15 @@ def normalize_name(text: str) -> str:
     try:
         return to_text(dns.name.from_text(text))
     except (dns.exception.DNSException, UnicodeError) as error:
-        cause = _reason(text) or Reason("text", text=str(error))
-        raise ValueError(Reason("not_a_domain_name", given=_short(text), cause=cause)) from None
+        cause = _why_invalid(text) or Reason("text", text=str(error))
+        raise ValueError(Reason("not_a_domain_name", given=_quoted_excerpt(text), cause=cause)) from None
 
 
 def refuse_typographic_quotes(text: str) -> None:
     """Raises ValueError if a name has typographic quotes, which word processors insert in place of straight ones. They
     would become part of the name's ASCII form."""
     if not text.isascii() and TYPOGRAPHIC_QUOTES.search(text):
-        raise ValueError(Reason("not_a_domain_name", given=_short(text), cause=Reason("typographic_quotes")))
+        raise ValueError(Reason("not_a_domain_name", given=_quoted_excerpt(text), cause=Reason("typographic_quotes")))
 
 
 def is_normalized(text: str) -> bool:
@@ -56,14 +56,15 @@ def is_normalized(text: str) -> bool:
 
 @lru_cache(4096)
 def parse_name(text: str) -> dns.name.Name:
-    """The absolute name with this normalized form. Checks of a document parse its name several times."""
+    """Parses a normalized name. The result is cached, because the checks of a document parse its name several times."""
     if is_normalized(text):
         return dns.name.Name((*text.encode().split(b"."), b""))
     return dns.name.from_text(text)
 
 
 def unicode_name(text: str) -> str:
-    """A normalized name with U-labels (RFC 5890) for display; unchanged if they cannot be converted back."""
+    """A normalized name with U-labels (RFC 5890) for display. The name is returned unchanged if its Unicode form is not
+    printable, or would not convert back to the same name."""
     if "xn--" not in text:
         return text
     try:
@@ -73,18 +74,18 @@ def unicode_name(text: str) -> str:
         return text
 
 
-def _short(text: str) -> str:
+def _quoted_excerpt(text: str) -> str:
     return repr(text if len(text) <= 80 else f"{text[:40]}...{text[-37:]}")
 
 
-def _reason(text: str) -> Reason | None:
-    """Why the name is invalid and what to write instead; None for other errors."""
+def _why_invalid(text: str) -> Reason | None:
+    """Why the name is invalid and what to write instead; None if the cause is not one of the common mistakes."""
     if _URL.match(text.lower()) and (host := host_in_url(text.lower())):
         return Reason("is_url", name=host)
     labels = _DOT.split(text)
     if "" in labels[:-1]:
-        plain = ".".join(filter(None, labels))
-        return Reason("label_empty", name=plain if plain and len(plain) <= MAX_NAME_LENGTH else None)
+        corrected = ".".join(filter(None, labels))
+        return Reason("label_empty", name=corrected if corrected and len(corrected) <= MAX_NAME_LENGTH else None)
     longest_label = max(map(len, labels))
     if text.isascii() and longest_label > MAX_LABEL_LENGTH:
         return Reason("label_too_long", count=longest_label, limit=MAX_LABEL_LENGTH)
@@ -103,7 +104,7 @@ def to_wire(name: dns.name.Name) -> bytes:
     return b"".join(bytes([len(label)]) + label.lower() for label in name.labels)
 
 
-_LENGTHS = tuple(bytes([length]) for length in range(64))
+_LENGTH_BYTES = tuple(bytes([length]) for length in range(64))
 """The length byte before a label, by the label's length."""
 
 
@@ -111,7 +112,7 @@ def text_to_wire(text: str) -> bytes:
     """Wire format of a normalized name. Names without escapes need no parser, which is faster."""
     if "\\" in text or text == ".":
         return to_wire(dns.name.from_text(text))
-    return b"".join([_LENGTHS[len(label)] + label for label in text.encode().split(b".")]) + b"\0"
+    return b"".join([_LENGTH_BYTES[len(label)] + label for label in text.encode().split(b".")]) + b"\0"
 
 
 def with_parents(text: str) -> list[str]:
@@ -125,12 +126,13 @@ def normalize_hosted_name(text: str) -> str:
     if is_normalized(text):
         return text
     if text in ("", "@", ".") or any(letter.isspace() for letter in text):
-        raise ValueError(Reason("not_a_name_to_answer", given=_short(text)))
+        raise ValueError(Reason("not_a_name_to_answer", given=_quoted_excerpt(text)))
     return normalize_name(text)
 
 
 def host_in_url(name: str) -> str:
-    """The host in a text that is a URL, or has a port or path; empty for a name that can be delegated."""
+    """The host part of a text that is a URL or has a port or path. Returns an empty string if the text is a plain
+    domain name, and a description for use in a message if no host is found."""
     if not _URL.match(name) and _TOP_LABEL.fullmatch(name.rpartition(".")[2]):
         return ""
     match = _HOST_IN_URL.match(name)

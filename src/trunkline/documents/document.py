@@ -19,7 +19,7 @@ PRINTABLE = r"^[\x20-\x7e]+$"
 HEADER_VALUE = r"^[\x20-\x7e\t]*$"
 PATH = r"^/[\x21-\x7e]*$"
 
-REASONS_OF_PATTERNS: Mapping[str, str] = {
+CODE_BY_PATTERN: Mapping[str, str] = {
     NAME: "invalid_name",
     CODE: "invalid_line_code",
     PRINTABLE: "not_one_line_of_ascii",
@@ -73,15 +73,15 @@ class Part(BaseModel):
     def compact(self) -> Self:
         """Makes this object and its parts use less memory, and returns it. A node can have millions of parts.
 
-        Pydantic creates a dictionary and a set of field names for each object. Compact objects of a class share the
-        keys of their dictionaries (PEP 412), and equal sets are one object. This is safe because documents are
-        immutable.
+        Pydantic creates a dictionary and a set of field names for each object. After this call, objects of the same
+        class share the keys of their dictionaries (PEP 412), and objects with equal sets share one set. This is safe
+        because documents are immutable.
         """
         empty_fields, fields_with_parts = _layout(type(self))
         fields = empty_fields.copy()
         fields.update(self.__dict__)
         _set_fields(self, fields)
-        _set_given_names(self, _shared_set(frozenset(self.__pydantic_fields_set__)))
+        _set_explicit_names(self, _shared_set(frozenset(self.__pydantic_fields_set__)))
         for name in fields_with_parts:
             value = fields[name]
             if isinstance(value, tuple):
@@ -97,14 +97,15 @@ class Part(BaseModel):
         return data
 
     def model_copy(self, *, update: Mapping[str, Any] | None = None, deep: bool = False) -> Self:
-        """A copy with other values, which must be valid. It is compact, and has no cached properties."""
+        """A copy with the values in `update`, which are not validated. The copy is compact (see `compact`), and does
+        not inherit the values of cached properties."""
         if deep:
             return super().model_copy(update=update, deep=True)
         changes = update or {}
-        given_names = _shared_set(frozenset({*self.model_fields_set, *changes}))
+        explicit_names = _shared_set(frozenset({*self.model_fields_set, *changes}))
         fields = fields_from(type(self), self)
         fields.update(changes)
-        return construct(type(self), fields, given_names)
+        return construct(type(self), fields, explicit_names)
 
 
 class Document(Part):
@@ -128,22 +129,23 @@ class Document(Part):
 
     @classmethod
     def lacks_field(cls, field: str) -> Reason | None:
-        """Says which other models of this kind have a field that this one lacks; None if there is none."""
+        """For a field that this class lacks: a reason that names the other classes of the same kind that have it. None
+        if no class has the field."""
         return None
 
 
 # Parts refuse assignments, so these functions write to Pydantic's slots directly.
 _set_fields = vars(BaseModel)["__dict__"].__set__
-_set_given_names = vars(BaseModel)["__pydantic_fields_set__"].__set__
+_set_explicit_names = vars(BaseModel)["__pydantic_fields_set__"].__set__
 _set_extra = vars(BaseModel)["__pydantic_extra__"].__set__
 _set_private = vars(BaseModel)["__pydantic_private__"].__set__
 
 
-def construct(model: type[P], fields: dict[str, Any], given_names: Collection[str]) -> P:
-    """A part with these values, without validation. `given_names` are the fields that were set explicitly."""
+def construct(model: type[P], fields: dict[str, Any], explicit_names: Collection[str]) -> P:
+    """A part with these values, without validation. `explicit_names` are the fields that were set explicitly."""
     part = object.__new__(model)
     _set_fields(part, fields)
-    _set_given_names(part, given_names)
+    _set_explicit_names(part, explicit_names)
     _set_extra(part, None)
     _set_private(part, None)
     return part
@@ -172,10 +174,12 @@ def _shared_set(names: frozenset[str]) -> set[str]:
 
 
 class _Layout(NamedTuple):
-    """`empty_fields` has all fields of a class; its copies share their keys. `fields_with_parts` can contain parts."""
+    """What `Part.compact` needs to know about a class."""
 
     empty_fields: dict[str, Any]
+    """A dictionary with None for each field of the class. Its copies share their keys, which saves memory."""
     fields_with_parts: tuple[str, ...]
+    """The names of the fields whose values can contain other parts."""
 
 
 @cache
@@ -185,8 +189,11 @@ def _layout(model: type[Part]) -> _Layout:
 
 
 def _dictionary_with_shared_keys(keys: Collection[str]) -> dict[str, Any]:
-    """A dictionary whose copies share their keys. Python shares keys only among the attributes of instances of one
-    class. It reserves room for further attributes until about 30 instances exist, so the last of 33 is the smallest."""
+    """A dictionary whose copies share their keys.
+
+    Python shares keys only among the attribute dictionaries of instances of one class. In the first 30 or so instances
+    it also reserves room for further attributes. So this creates 33 instances, and returns the dictionary of the last.
+    """
     plain_class = type("Fields", (), {})
     for _ in range(33):
         instance = plain_class()

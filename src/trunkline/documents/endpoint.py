@@ -17,14 +17,14 @@ EndpointType = Literal["IPv4", "IPv6", "domain"]
 BROADCAST = IPv4Address("255.255.255.255")
 
 _HOST = re.compile(r"[a-z0-9_-]+(\.[a-z0-9_-]+)+")
-"""Host names (RFC 1123 section 2.1). Underscores are allowed too, because they are in use."""
+"""Host names (RFC 1123 section 2.1). Underscores are allowed too, because real host names have them."""
 
 _OCTET = r"(?:25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])"
 _UNICAST_IPV4 = re.compile(rf"(?:22[0-3]|2[01][0-9]|1[0-9][0-9]|[1-9][0-9]?)(?:\.{_OCTET}){{3}}")
-"""1.0.0.0 to 223.255.255.255 in normalized form. Most endpoints match, and `ipaddress` takes ten times as long."""
+"""1.0.0.0 to 223.255.255.255 in normalized form. This is a fast path: `ipaddress` takes ten times as long."""
 
 _LOOKS_LIKE_URL = re.compile(r"://|:\d+$|/$")
-_PREFIX = re.compile(r"^[0-9.]+/")
+_IPV4_CIDR_PREFIX = re.compile(r"^[0-9.]+/")
 
 
 def normalize_endpoint(text: str) -> str:
@@ -34,7 +34,7 @@ def normalize_endpoint(text: str) -> str:
     try:
         parsed = unmap_ipv4(ip_address(without_brackets(text)))
     except ValueError:
-        return _normal_host(text)
+        return _normalize_host(text)
     if "%" in text or parsed.is_unspecified or parsed.is_multicast or parsed == BROADCAST:
         raise ValueError(Reason("not_one_host", given=text))
     return str(parsed)
@@ -56,7 +56,7 @@ def endpoint_type(endpoint: str) -> EndpointType:
     return "IPv4" if last_label.isdecimal() else "domain"
 
 
-def _normal_host(text: str) -> str:
+def _normalize_host(text: str) -> str:
     """A normalized host name. It needs two labels or more, and the last must not be a number (RFC 3696 section 2):
     192.0.2.01 is a mistyped address.
 
@@ -66,16 +66,17 @@ def _normal_host(text: str) -> str:
     if name.startswith("*."):
         raise ValueError(Reason("wildcard_endpoint", given=text))
     if not _HOST.fullmatch(name) or name.rpartition(".")[2].isdecimal():
-        if meant := _suggestion(text, name):
-            raise ValueError(Reason("endpoint_misspelt", given=repr(text), name=meant))
+        if suggestion := _suggestion(text, name):
+            raise ValueError(Reason("endpoint_misspelt", given=repr(text), name=suggestion))
         raise ValueError(Reason("not_an_endpoint", given=repr(text)))
     return name
 
 
 def _suggestion(text: str, name: str) -> str:
-    """The address or host inside a URL or before a port. Ports belong to monitors."""
+    """The endpoint that the user probably meant: the address or host inside a URL or before a port. An endpoint has no
+    port, because ports are set in monitors. Returns an empty string if there is nothing to suggest."""
     if address := embedded_address(text):
-        return "" if _PREFIX.search(text) else str(address)
+        return "" if _IPV4_CIDR_PREFIX.search(text) else str(address)
     host = host_in_url(name) if _LOOKS_LIKE_URL.search(name) else ""
     return host if _HOST.fullmatch(host) else ""
 

@@ -15,24 +15,24 @@ from trunkline.documents.pool import Address
 from trunkline.reasons.reason import Reason
 
 JITTER = 0.1
-"""Maximum random delay of a check, as a part of its interval. It prevents checks of several tasks from staying
-synchronized."""
+"""The maximum random delay of a check, as a fraction of its interval. It keeps the checks of different tasks from
+always running at the same moment."""
 
 MAX_MISSED_INTERVALS = 3
 """Number of intervals without a report after which a location no longer counts."""
 
 
 def lasts(monitor: Monitor) -> float:
-    """The number of seconds for which a location's report on a task of this monitor counts."""
+    """For how many seconds a location's report on a task of this monitor stays valid."""
     return MAX_MISSED_INTERVALS * monitor.interval + monitor.timeout
 
 
 def detection_time(interval: float, timeout: float, evaluation_count: int) -> int:
     """The seconds until a failure is detected, rounded up.
 
-    At worst the server fails just after a good check. The last of the required failures begins `evaluation_count`
-    intervals after that check, or one jitter later, and ends at its timeout. By then all locations have found it down,
-    so their number and the failure rate make no difference.
+    In the worst case, the server fails just after a successful check. The last of the required failed checks begins
+    `evaluation_count` intervals later, plus the jitter, and ends at its timeout. By then every location has found the
+    server down, so neither the number of locations nor the monitor's failure rate matters.
     """
     return ceil(round((evaluation_count + JITTER) * interval + timeout, 3))
 
@@ -44,28 +44,30 @@ def monitor_failover(monitor: Monitor) -> Reason:
 
 
 def address_detection_time(address: Address, monitors: Mapping[str, Monitor]) -> int | None:
-    """The seconds until an address whose server fails is down; None if health checks do not decide that.
+    """The seconds from the failure of a server until its address is down; None if health checks do not decide that.
 
     The judgement decides how many of its monitors must have detected the failure.
     """
     if address.mode == "manual" or not address.monitors:
         return None
-    used = [monitors[reference.monitor] for reference in address.monitors]
-    times = sorted(detection_time(monitor.interval, monitor.timeout, monitor.evaluation_count) for monitor in used)
-    failed = 1
-    while address.judgement.met(len(times) - failed, len(times)):
-        failed += 1
-    return times[failed - 1]
+    used_monitors = [monitors[reference.monitor] for reference in address.monitors]
+    times = sorted(
+        detection_time(monitor.interval, monitor.timeout, monitor.evaluation_count) for monitor in used_monitors
+    )
+    failed_count = 1
+    while address.judgement.met(good=len(times) - failed_count, total=len(times)):
+        failed_count += 1
+    return times[failed_count - 1]  # the monitor whose failure takes the address down
 
 
 def domain_failover(domain: AccessDomain, config: Config) -> Reason:
     """How soon clients of an access domain get another answer when any of its addresses fails, as a sentence."""
     times = {address.name: address_detection_time(address, config.monitors) for address in _addresses(domain, config)}
-    detected = [time for time in times.values() if time is not None]
-    if not detected:
+    detection_times = [time for time in times.values() if time is not None]
+    if not detection_times:
         return Reason("no_failover")
-    unchecked = len(times) - len(detected)
-    return Reason("failover_within", seconds=max(detected), ttl=domain.ttl, unchecked=unchecked or None)
+    unchecked = len(times) - len(detection_times)
+    return Reason("failover_within", seconds=max(detection_times), ttl=domain.ttl, unchecked=unchecked or None)
 
 
 def _addresses(domain: AccessDomain, config: Config) -> Iterator[Address]:

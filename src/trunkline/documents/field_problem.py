@@ -16,30 +16,30 @@ from trunkline.reasons.reason import Reason
 
 @dataclass(frozen=True, slots=True)
 class FieldProblem:
-    """`field` is a dotted path inside the document."""
+    """A problem of one field. `field` is a dotted path inside the document, or empty for the whole document."""
 
     field: str
     reason: Reason
 
     def at(self, source: str) -> Problem:
-        """The problem of the document with that name or location."""
+        """This problem together with its `source`: the name of the document, or its position in a file."""
         return Problem(source, self.field, self.reason)
 
 
 @dataclass(frozen=True, slots=True)
 class MissingReference(FieldProblem):
-    """A reference to a document that does not exist. `known` are the names that exist."""
+    """A reference to a document that does not exist. Suggestions are taken from `existing_names`."""
 
     name: str = ""
-    known: Iterable[str] = ()
+    existing_names: Iterable[str] = ()
     alternative: Reason | None = None
 
     def with_suggestion(self) -> FieldProblem:
         """Suggests the most similar name, if there is one. This is slow with many names."""
-        close = get_close_matches(self.name, list(self.known), n=1)
-        if not close:
+        similar_names = get_close_matches(self.name, list(self.existing_names), n=1)
+        if not similar_names:
             return self
-        suggestion = Reason("did_you_mean", name=close[0], alternative=self.alternative)
+        suggestion = Reason("did_you_mean", name=similar_names[0], alternative=self.alternative)
         return FieldProblem(self.field, self.reason.with_remedy(suggestion))
 
 
@@ -47,11 +47,11 @@ FieldProblems = Iterator[FieldProblem]
 
 
 def missing(
-    field: str, kind: str, name: str, known: Iterable[str], alternative: Reason | None = None
+    field: str, kind: str, name: str, existing_names: Iterable[str], alternative: Reason | None = None
 ) -> MissingReference:
-    """A reference to a missing document; `alternative` is another way to fix it than to create the document."""
+    """The problem of a reference to a missing document. `alternative` is a remedy other than creating the document."""
     reason = Reason("document_missing", noun=kind.replace("_", " "), name=name, alternative=alternative)
-    return MissingReference(field, reason, name, known, alternative)
+    return MissingReference(field, reason, name, existing_names, alternative)
 
 
 def duplicate_members(field: str, noun: str, members: Sequence[tuple[str, int | None]]) -> FieldProblems:
@@ -74,7 +74,7 @@ def internal_error(error: Exception) -> Reason:
 
 
 def findings(rule: Callable[..., Iterable[FieldProblem]], *arguments: Any) -> FieldProblems:
-    """What a rule finds in a document. An internal error in it is one more finding."""
+    """Yields the problems from `rule(*arguments)`. If the rule raises an exception, that becomes one more problem."""
     try:
         yield from rule(*arguments)
     except Exception as error:

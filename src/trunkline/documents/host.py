@@ -1,4 +1,4 @@
-"""Hosts: the domain names that are flattened, which means that answers have their IP addresses and no CNAME."""
+"""Hosts: domain names that are flattened. Answers contain a host's IP addresses instead of a CNAME record."""
 
 from __future__ import annotations
 
@@ -22,9 +22,10 @@ class Host(NamedTuple):
 
 
 class Alias(NamedTuple):
-    """What an ALIAS record answers for one type. `field` is the path of the record in the document of its zone."""
+    """The part of an ALIAS record that answers queries of one type, A or AAAA."""
 
     host: Host
     ttl: int
     zone: str
     field: str
+    """The dotted path of the record in the zone's document."""

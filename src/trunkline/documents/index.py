@@ -21,8 +21,8 @@ Referrers = Mapping[str, tuple[str, ...]]
 """Key of a document → keys of the documents that refer to it."""
 
 Names = dict[str, None]
-"""A set of names that keeps their order. Documents are in memory in the order in which they were written, and very
-many are read several times as fast in that order."""
+"""An ordered set of names. The order matters for speed: documents lie in memory in the order in which they were
+written, and reading very many of them is several times as fast in that order."""
 
 _TARGETS: Mapping[str, tuple[str, Callable[[Any], Collection[str]]]] = {
     Pool.kind: (Address.kind, lambda pool: [ref.address for ref in pool.addresses]),
@@ -33,7 +33,7 @@ _TARGETS: Mapping[str, tuple[str, Callable[[Any], Collection[str]]]] = {
 """For each kind: the kind that it refers to, and a function that returns the names in a document's references."""
 
 REFERRER: Mapping[str, str] = {target: kind for kind, (target, _) in _TARGETS.items()}
-"""By kind: the kind of documents that refer to it."""
+"""For each kind, the kind of the documents that refer to it. For example, pools refer to addresses."""
 
 
 def names_by_kind(keys: Iterable[Key]) -> dict[str, Names]:
@@ -54,20 +54,24 @@ def in_order(keys: Iterable[Key]) -> list[Key]:
 
 @dataclass(frozen=True, slots=True)
 class Index:
-    """`kinds` has the documents by kind and key, `referrers` the references by the kind that they point to.
-    `flattened` has the addresses with `flatten`, by name.
+    """Lookup tables for the documents of a config.
 
-    Mappings in it are never modified. The next index shares those that did not change.
+    The mappings are never modified. After a change, the next index shares the mappings that did not change.
     """
 
     kinds: Mapping[str, Mapping[str, Document]]
+    """The documents, by kind and then by key."""
     referrers: Mapping[str, Referrers]
+    """The references, by the kind that they point to."""
     flattened: Mapping[str, Address]
+    """The addresses with `flatten`, by name."""
 
     @classmethod
     def of(cls, documents: Mapping[Key, Document]) -> Index:
         """The index of these documents."""
-        return cls({}, {target: {} for target, _ in _TARGETS.values()}, {}).changed(documents, ())
+        no_referrers: dict[str, Referrers] = {target_kind: {} for target_kind, _ in _TARGETS.values()}
+        empty_index = cls(kinds={}, referrers=no_referrers, flattened={})
+        return empty_index.changed(put=documents, removed=())
 
     def changed(self, put: Mapping[Key, Document], removed: Iterable[Key]) -> Index:
         """The index with some documents written and others removed; the removed ones must exist."""
@@ -81,14 +85,14 @@ class Index:
         for kind, changes in by_kind.items():
             before = self.kinds.get(kind, {})
             written = {key: document for key, document in changes.items() if document is not None}
-            kinds[kind] = with_changes(before, written, changes.keys() - written.keys())
+            kinds[kind] = with_changes(before, put=written, removed=changes.keys() - written.keys())
             if kind in _TARGETS:
                 target_kind, targets_of = _TARGETS[kind]
                 referrers[target_kind] = _update_referrers(referrers[target_kind], targets_of, before, changes)
         return Index(kinds, referrers, self._flattened_after(by_kind.get(Address.kind, {})))
 
     def _flattened_after(self, changes: Mapping[str, Document | None]) -> Mapping[str, Address]:
-        """The flattened addresses after some addresses were written, or removed (None)."""
+        """The flattened addresses after the `changes`, which map names to written addresses, or to None if removed."""
         put = {name: address for name, address in changes.items() if isinstance(address, Address) and address.flatten}
         removed = [name for name in changes if name in self.flattened and name not in put]
         return with_changes(self.flattened, put, removed) if put or removed else self.flattened
@@ -100,10 +104,13 @@ def _update_referrers(
     before: Mapping[str, Document],
     changes: Mapping[str, Document | None],
 ) -> Referrers:
-    """The referrers after some documents of one kind were written, or removed (None). `before` has all documents of
-    that kind as they were."""
-    removed: defaultdict[str, set[str]] = defaultdict(set)
-    added: defaultdict[str, list[str]] = defaultdict(list)
+    """The referrers after a change of documents of one kind.
+
+    `changes` maps keys to the written documents, or to None for removed documents. `before` has all documents of the
+    kind before the change. `targets_of` returns the names that a document refers to.
+    """
+    removed_by_target: defaultdict[str, set[str]] = defaultdict(set)
+    added_by_target: defaultdict[str, list[str]] = defaultdict(list)
     for key, document in changes.items():
         old_targets = targets_of(before[key]) if key in before else ()
         new_targets = targets_of(document) if document is not None else ()
@@ -111,17 +118,17 @@ def _update_referrers(
             continue
         for target in old_targets:
             if target not in new_targets:
-                removed[target].add(key)
+                removed_by_target[target].add(key)
         for target in dict.fromkeys(new_targets):
             if target not in old_targets:
-                added[target].append(key)
+                added_by_target[target].append(key)
     updated: dict[str, tuple[str, ...]] = {}
-    for target, keys in removed.items():
+    for target, keys in removed_by_target.items():
         updated[target] = tuple([key for key in referrers.get(target, ()) if key not in keys])
-    for target, new_keys in added.items():
-        remaining = updated[target] if target in removed else referrers.get(target, ())
+    for target, new_keys in added_by_target.items():
+        remaining = updated[target] if target in removed_by_target else referrers.get(target, ())
         updated[target] = remaining + tuple(new_keys)
-    unreferenced = [target for target in removed if not updated[target]]
+    unreferenced = [target for target in removed_by_target if not updated[target]]
     for target in unreferenced:
         del updated[target]
     return with_changes(referrers, updated, unreferenced)

@@ -17,7 +17,7 @@ _ADDRESS_IN_URL = re.compile(r"([a-z]+://)?(\[(?P<v6>[0-9a-f:.]+)\]|(?P<v4>[0-9.
 
 
 def read_address(text: str) -> IPAddress:
-    """The address, also with brackets or spaces around it. Raises ValueError that says what to write instead."""
+    """Parses an IP address, which may have brackets or spaces around it. Raises ValueError with a remedy."""
     bare = without_brackets(text)
     if "%" in bare:
         raise ValueError(Reason("zone_identifier", given=repr(text)))
@@ -28,7 +28,7 @@ def read_address(text: str) -> IPAddress:
 
 
 def is_address(text: str) -> bool:
-    """Whether the text is an IP address as it stands, and not a name."""
+    """Whether the text is exactly an IP address, without brackets or spaces."""
     if ":" not in text and not text[-1:].isdigit():  # rejects most names without raising a slow exception
         return False
     try:
@@ -45,15 +45,16 @@ def unmap_ipv4(address: IPAddress) -> IPAddress:
 
 
 def read_network(text: str) -> IPNetwork:
-    """The network of a CIDR prefix or a single address; raises ValueError for other text and for host bits."""
+    """Parses a CIDR prefix or a single address. Raises ValueError for other text, and if host bits are set."""
     network = ip_network(text.strip())
     if isinstance(network, IPv6Network) and network.subnet_of(_MAPPED):
-        return IPv4Network((int(network.network_address) & 0xFFFF_FFFF, network.prefixlen - 96))
+        ipv4_bits = int(network.network_address) & 0xFFFF_FFFF
+        return IPv4Network((ipv4_bits, network.prefixlen - _MAPPED.prefixlen))
     return network
 
 
 def join_host_port(host: str, port: int) -> str:
-    """127.0.0.1:53, or [::1]:53."""
+    """Host and port as one text, such as 127.0.0.1:53 or [::1]:53."""
     return f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
 
 

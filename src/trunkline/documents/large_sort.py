@@ -1,6 +1,6 @@
 """Sorts very many keys without a long pause.
 
-sorted() lets no other thread run, and needs a tenth of a second for 100,000 texts. Health checks would begin late.
+sorted() lets no other thread run, and needs 0.1 seconds for 100,000 strings. That pause would delay health checks.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ from typing import Any, TypeVar
 T = TypeVar("T", bound=Any)
 
 STEP_SIZE = 4096
-"""Values that are sorted at once, in two milliseconds."""
+"""How many values are sorted in one step, which takes about two milliseconds."""
 
 
 def sorted_in_steps(values: Iterable[T]) -> list[T]:

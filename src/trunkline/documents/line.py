@@ -16,27 +16,27 @@ from trunkline.documents.reading.text_length import SHORT_TEXT
 from trunkline.reasons.reason import Reason
 
 MAX_ASN = (1 << 32) - 1
-_WITH_AS = re.compile("[Aa][Ss][0-9]{1,10}")
+_ASN_TEXT = re.compile("[Aa][Ss][0-9]{1,10}")
 
 
-def _number_of(written: Any) -> Any:
+def _parse_asn(value: Any) -> Any:
     """Converts AS64500 to 64500. Values that are not text are validated as numbers later."""
-    if not isinstance(written, str):
-        return written
-    if not _WITH_AS.fullmatch(written):
-        raise ValueError(Reason("not_an_asn", given=reprlib.repr(written)))
-    return int(written[2:])
+    if not isinstance(value, str):
+        return value
+    if not _ASN_TEXT.fullmatch(value):
+        raise ValueError(Reason("not_an_asn", given=reprlib.repr(value)))
+    return int(value[len("AS") :])
 
 
 _Number = Annotated[int, Field(strict=True, ge=1, le=MAX_ASN)]
-_Written = _Number | Annotated[str, Field(pattern=f"^{_WITH_AS.pattern}$")]
+_NumberOrText = _Number | Annotated[str, Field(pattern=f"^{_ASN_TEXT.pattern}$")]
 
-Asn = Annotated[_Number, BeforeValidator(_number_of, json_schema_input_type=_Written)]
+Asn = Annotated[_Number, BeforeValidator(_parse_asn, json_schema_input_type=_NumberOrText)]
 """AS number (RFC 6793), as 64500 or AS64500."""
 
 
 def parse_prefix(text: str) -> IPNetwork:
-    """The network of a CIDR prefix; raises ValueError with the reason, and what to write if host bits are set."""
+    """Parses a CIDR prefix. Raises ValueError with the reason, which names the right prefix if host bits are set."""
     with suppress(ValueError):
         return read_network(text)
     try:

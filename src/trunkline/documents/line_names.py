@@ -17,22 +17,26 @@ _CHINA = "中国"
 """This prefix can be omitted: 电信 is 中国电信."""
 
 _MAX_CHINESE_LENGTH = 50
-"""No Chinese name has so many characters."""
+"""Every Chinese name of a line is shorter than this."""
 
 _FORMER_NAMES = {"everyone else": "default"}
 """Former names of lines, which files may still have."""
 
 
 def code_of_line(text: str) -> str:
-    """The code for a line's name, whose words may be in any order. A code is returned in lower case, and other text
-    unchanged."""
+    """The code of the line with this name. The words of the name may be in any order.
+
+    A text that is already a code is returned in lower case. Any other text is returned unchanged.
+    """
     if text.isascii() and text.islower() and " " not in text:
         return text
-    known = _codes()
+    codes = _codes_by_name()
     name = text.strip().casefold()
-    if code := known.get(name) or known.get(f"{_CHINA}{name}"):
+    if code := codes.get(name) or codes.get(f"{_CHINA}{name}"):
         return code
-    return name if _CODE.fullmatch(name) else _codes_by_words().get(_words(name), text)
+    if _CODE.fullmatch(name):
+        return name
+    return _codes_by_words().get(_word_set(name), text)
 
 
 def names_of_line(code: str) -> tuple[str, ...]:
@@ -41,9 +45,9 @@ def names_of_line(code: str) -> tuple[str, ...]:
     return (code, row["name"], row["zh"]) if row else (code,)
 
 
-def _words(name: str) -> frozenset[str]:
-    """A key that does not depend on the order of the words. Chinese has no spaces, so all rotations are used: 广东电信
-    is a rotation of 电信广东."""
+def _word_set(name: str) -> frozenset[str]:
+    """A lookup key for a name that does not depend on the order of its words. Chinese has no spaces between words, so
+    the key of a Chinese name is the set of all its rotations: 广东电信 is a rotation of 电信广东."""
     words = [word for word in re.findall(r"\w+", name.replace(_CHINA, "")) if word != "china"]
     if name.isascii():
         return frozenset(words)
@@ -55,10 +59,10 @@ def _words(name: str) -> frozenset[str]:
 
 @cache
 def _codes_by_words() -> Mapping[frozenset[str], str]:
-    """Line codes by the `_words` of their names. Keys that several lines share are left out."""
+    """Line codes by the `_word_set` of their names. Keys that several lines share are left out."""
     all_codes: dict[frozenset[str], set[str]] = {}
-    for name, code in _codes().items():
-        all_codes.setdefault(_words(name), set()).add(code)
+    for name, code in _codes_by_name().items():
+        all_codes.setdefault(_word_set(name), set()).add(code)
     return {words: codes.pop() for words, codes in all_codes.items() if words and len(codes) == 1}
 
 
@@ -68,18 +72,18 @@ def combine(lines: Iterable[str]) -> str:
 
 
 def lines_in(code: str) -> list[str]:
-    """The lines of a code that `combine` made, or the line itself."""
+    """Splits a code that `combine` made into its lines. The code of a single line gives a list with that code."""
     return code.split("+")
 
 
 def name_of_line(code: str) -> str:
-    """The English name of a built-in line; the code of any other."""
+    """The English name of a built-in line. For any other line, its code is returned."""
     return _rows()[code]["name"] if code in _rows() else code
 
 
 @cache
-def _codes() -> Mapping[str, str]:
-    names = {row[name].casefold(): code for code, row in _rows().items() for name in ("name", "zh")}
+def _codes_by_name() -> Mapping[str, str]:
+    names = {row[column].casefold(): code for code, row in _rows().items() for column in ("name", "zh")}
     return {**_FORMER_NAMES, **names}
 
 

@@ -1,4 +1,4 @@
-"""Maintenance that is planned ahead, and the drain that it becomes."""
+"""Planned maintenance of an address. At its start, it becomes an override that drains the address."""
 
 from __future__ import annotations
 
@@ -34,14 +34,20 @@ class Maintenance(Document):
             raise ValueError(Reason("ends_before_start"))
         return self
 
-    def drain(self, present: Override | None, now: float) -> Override | None:
-        """The override that begins now. None if the maintenance is over, or if the `present` override keeps the address
-        out for longer. The end of the maintenance must not bring back a server that is out for another reason."""
+    def drain(self, existing: Override | None, now: float) -> Override | None:
+        """The override that drains the address from now until the maintenance ends.
+
+        Returns None if the maintenance is over. Also returns None if the `existing` override keeps the address out for
+        at least as long, because the end of the maintenance must not bring back a server that is out for another
+        reason.
+        """
         ends = min(self.ends.timestamp(), LAST_SECOND)
         if ends <= now:
             return None
-        if present and present.state != "up" and (present.expires is None or present.expires >= ends):
-            return None
+        if existing and existing.state != "up":
+            outlasts_maintenance = existing.expires is None or existing.expires >= ends
+            if outlasts_maintenance:
+                return None
         return Override(
             name=self.name, state="drain", reason=self.reason, by=self.by, since=now, expires=ends, alert=self.alert
         )

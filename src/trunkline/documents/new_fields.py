@@ -19,9 +19,9 @@ from pydantic import BaseModel
 def omit_new_defaults(model: type[BaseModel]) -> None:
     """Makes a model leave out its new fields while they have their defaults. Its serializer must not be built yet."""
     fields_by_class = _always_serialized()
-    established = {name for base in model.__mro__ for name in fields_by_class.get(base.__name__, ())}
+    old_fields = {name for base in model.__mro__ for name in fields_by_class.get(base.__name__, ())}
     for name, field in model.model_fields.items():
-        if name not in established and not field.is_required():
+        if name not in old_fields and not field.is_required():
             default = field.get_default(call_default_factory=True)
             field.exclude_if = partial(operator.eq, default)
 

@@ -12,7 +12,7 @@ from trunkline.documents.document import Document, Name, Part
 
 
 class ActiveMember(Document):
-    """The member in use of a non-preemptive sequence: a pool of an access domain, or an address of a pool."""
+    """The member that a non-preemptive sequence now uses: a pool of an access domain, or an address of a pool."""
 
     kind: ClassVar[str] = "incumbent"
 
@@ -21,12 +21,12 @@ class ActiveMember(Document):
 
 
 def list_name(kind: str, key: str) -> str:
-    """The name of the document for the list of this access domain or pool."""
+    """The name of the ActiveMember or Ranking that belongs to the list of this access domain or pool."""
     return f"{kind} {key}"
 
 
 class LineOrder(Part):
-    """The members of a list as the locations on one line measure them."""
+    """The members of a list, ordered by the response times that the locations on one line measure."""
 
     line: str = Field(description="the code of the line")
     members: tuple[str, ...] = Field(description="names of those with a measured time, the fastest first")
@@ -43,7 +43,7 @@ class Ranking(Document):
 
 
 class FoundLines(Document):
-    """The lines of the address from which a location reports. It has the name of the location."""
+    """The lines of the IP address from which a location reports. This object is named after the location."""
 
     kind: ClassVar[str] = "found_lines"
 
@@ -51,8 +51,8 @@ class FoundLines(Document):
 
 
 class LastGood(Document):
-    """The addresses that an access domain last had available. They are used when everything is down and it has
-    all_down last_good."""
+    """The addresses of an access domain that were most recently available. With `all_down: last_good`, they are the
+    answer while everything is down."""
 
     kind: ClassVar[str] = "last_good"
 
@@ -72,7 +72,7 @@ class BrakeRelease(Document):
 class ClusterNode(Document):
     """One of several nodes that share a configuration. A single node has no such object until a replica joins.
 
-    Its name is that of the location it checks from.
+    The object is named after the location from which the node runs its health checks.
     """
 
     kind: ClassVar[str] = "node"
@@ -109,8 +109,8 @@ class Promotion(Document):
     at: float = Field(description="when, in seconds since the epoch")
 
     def replaces(self, other: Promotion | None) -> bool:
-        """Whether this promotion wins over the other. All nodes come to the same result, also if two were promoted
-        while they could not reach each other."""
+        """Whether this promotion wins over the `other` one. All nodes come to the same result, even if two nodes were
+        promoted while they could not reach each other."""
         return other is None or (self.term, self.at, self.node) > (other.term, other.at, other.node)
 
 
@@ -141,7 +141,10 @@ class CookieSecret(Document):
 
 
 class ZoneDeletion(Document):
-    """The last deletion that changed the copies of a zone at other name servers: deleted documents have no revision."""
+    """The latest deletion of a document that changed the records that a zone's secondaries get.
+
+    The zone's serial comes from the revisions of its documents, and a deleted document no longer has a revision.
+    """
 
     kind: ClassVar[str] = "zone_deletion"
 
@@ -150,8 +153,8 @@ class ZoneDeletion(Document):
 
 
 class KeptSerial(Document):
-    """The serial that a zone continues from, because its other documents alone would give it a lower one. It remains
-    when the zone is deleted."""
+    """The SOA serial from which a zone continues counting, because its other documents alone would give it a lower
+    serial. This object remains when the zone is deleted."""
 
     kind: ClassVar[str] = "kept_serial"
 
@@ -161,10 +164,10 @@ class KeptSerial(Document):
 
 
 class SerialSkip(Document):
-    """How far all serials are ahead of the revisions.
+    """The offset that is added to revisions to get the SOA serials of all zones.
 
-    A node that becomes the primary without the writes of the former one, or starts from a backup, gives the next
-    revisions to other records. So it skips more serials than can have been used.
+    A node that becomes the primary without the last writes of the former primary, or that starts from a backup, uses
+    revision numbers again for different records. So it skips more serials than the lost writes can have used.
     """
 
     kind: ClassVar[str] = "serial_skip"
@@ -174,12 +177,12 @@ class SerialSkip(Document):
     term: int = Field(0, ge=0, description="the term of the last promotion that this takes into account")
 
     def raised(self, term: int = 0) -> SerialSkip:
-        """A higher skip, for when writes may have been lost. If a promotion lost them, `term` is its term."""
+        """A copy with a larger offset, for when writes may be lost. If a promotion lost them, pass its `term`."""
         return SerialSkip(skipped=self.skipped + STEP, term=term or self.term)
 
 
 STEP = 100_000_000
-"""Serials that are skipped at once: far more than the writes during an outage, and far less than the 2^31 by which a
-serial may increase. A power of ten leaves the revision readable."""
+"""How many serials are skipped at once: far more than the writes during an outage, and far fewer than the 2^31 by which
+a serial may increase. With a power of ten, the revision can still be read from the last digits of the serial."""
 
 NO_SKIP = SerialSkip()

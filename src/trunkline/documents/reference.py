@@ -18,12 +18,13 @@ from trunkline.reasons.reason import Reason
 class Reference(Part):
     """A plain name is short for a reference with default values."""
 
-    names: ClassVar[str]
+    name_field: ClassVar[str]
+    """The field that holds the name of the referenced document."""
 
     @model_validator(mode="before")
     @classmethod
     def _from_bare_name(cls, value: Any) -> Any:
-        return {cls.names: value} if isinstance(value, str) else value
+        return {cls.name_field: value} if isinstance(value, str) else value
 
 
 def _remove_default(schema: dict[str, Any]) -> None:
@@ -49,21 +50,21 @@ class Share(Reference):
 class PoolReference(Share):
     """A pool in an access domain."""
 
-    names: ClassVar[str] = "pool"
+    name_field: ClassVar[str] = "pool"
     pool: Name = Field(description="the pool's name")
 
 
 class AddressReference(Share):
     """An address in a pool."""
 
-    names: ClassVar[str] = "address"
+    name_field: ClassVar[str] = "address"
     address: Name = Field(description="the address's name")
 
 
 class MonitorReference(Reference):
     """A monitor of an address."""
 
-    names: ClassVar[str] = "monitor"
+    name_field: ClassVar[str] = "monitor"
     monitor: Name = Field(description="the monitor's name")
     port: Port | None = Field(
         None, description="the port to check; default: the port of the monitor, then that of the protocol"
@@ -90,7 +91,7 @@ def number_shares(members: Any, validate: Callable[[Any], tuple[S, ...]]) -> tup
     for index, share in enumerate(shares):
         if share.serial:
             numbered.append(share)
-        elif is_sequence and share is not members[index]:
+        elif is_sequence and share is not members[index]:  # just created from data
             share.__dict__["serial"] = index + 1
             share.__pydantic_fields_set__.add("serial")
             numbered.append(share)
@@ -107,15 +108,15 @@ DEFAULT_POLICY = "round_robin"
 SequenceMode = Literal["preemptive", "non_preemptive"]
 
 
-def _known(name: str) -> str:
+def _validate_policy(name: str) -> str:
     return find_policy(name).name
 
 
-def _names(schema: dict[str, Any]) -> None:
+def _add_policy_names(schema: dict[str, Any]) -> None:
     schema["enum"] = list(all_policies())
 
 
-PolicyName = Annotated[str, AfterValidator(_known), Field(json_schema_extra=_names)]
+PolicyName = Annotated[str, AfterValidator(_validate_policy), Field(json_schema_extra=_add_policy_names)]
 """The name of a policy; the schema lists all of them."""
 
 POLICIES = ", ".join(all_policies())
@@ -133,7 +134,8 @@ def _fits_policy(sticky: bool, info: ValidationInfo) -> bool:
 
 
 Sticky = Annotated[bool, AfterValidator(_fits_policy)]
-"""Whether a list is sticky. The field must come after `policy`."""
+"""Whether a client network always gets the same member. In a class, this field must come after `policy`, which its
+validator reads."""
 
 STICKY = (
     "with the policy weight, true: a client network (/24, /48) gets the same member on all nodes, as long as that "

@@ -32,17 +32,18 @@ _REFERRERS: Mapping[str, Mapping[str, str]] = {
     CustomLine.kind: {Pool.kind: "addresses.lines", AccessDomain.kind: "pools.lines", Location.kind: "lines"},
     ContactGroup.kind: {AccessDomain.kind: "alert_groups", Settings.kind: "alert_groups"},
 }
-"""Renamed kind → kinds that refer to it, with the path of the field that has its name."""
+"""For each kind that can be renamed: the kinds that refer to it, each with the path of the field with the name."""
 
 RENAMABLE = tuple(_REFERRERS)
-"""Kinds that can be renamed. The names of zones and access domains are domain names that resolvers query."""
+"""Kinds that can be renamed. Zones and access domains cannot, because resolvers query their names."""
 
 RENAMED_ALONG = frozenset(model.kind for model in (ActiveMember, FoundLines, LastGood, Ranking, Token))
-"""Kinds that are in no file, but contain names of documents that can be renamed."""
+"""Kinds that configuration files do not contain, but that a rename changes too, because they hold names."""
 
 
 def renamed(config: Config, key: Key, new: str) -> tuple[Document, Mapping[Key, Document]]:
-    """The renamed document, and all changed documents by their previous keys.
+    """Gives the document with `key` the name `new`. Returns the renamed document, and every document that the rename
+    changes, by the key that it had before.
 
     Raises DocumentError for a name that is not valid for the kind.
     """
@@ -61,7 +62,7 @@ def _updated_referrers(config: Config, kind: str, old: str, new: str) -> Iterato
         if document.kind in paths:
             updated = _replaced(document, paths[document.kind], old, new)
         elif isinstance(document, ActiveMember | Ranking):
-            updated = _state_of_list(document, kind, old, new)
+            updated = _renamed_in_list_state(document, kind, old, new)
         if updated is not document:
             yield key, updated
 
@@ -72,14 +73,14 @@ def _replaced(value: Any, path: str, old: str, new: str) -> Any:
         return tuple([_replaced(member, path, old, new) for member in value])
     if not path:
         return new if value == old else value
-    field, _, rest = path.partition(".")
-    before = getattr(value, field)
-    after = _replaced(before, rest, old, new)
-    return value if after == before else value.model_copy(update={field: after})
+    field, _, remaining_path = path.partition(".")
+    old_value = getattr(value, field)
+    new_value = _replaced(old_value, remaining_path, old, new)
+    return value if new_value == old_value else value.model_copy(update={field: new_value})
 
 
-def _state_of_list(state: Document, kind: str, old: str, new: str) -> Document:
-    """The active member or the ranking of a list, updated if a member or the owner of that list is renamed."""
+def _renamed_in_list_state(state: Document, kind: str, old: str, new: str) -> Document:
+    """An ActiveMember or a Ranking after a rename. It changes if a member or the owner of its list is renamed."""
     owner_kind = {Address.kind: Pool.kind, Pool.kind: AccessDomain.kind}.get(kind)
     if owner_kind and state.name.startswith(f"{owner_kind} "):
         paths = ["orders.members", "orders.active"] if isinstance(state, Ranking) else ["member"]

@@ -27,12 +27,13 @@ SECRET_FIELDS = ("url", "secret", "client_key")
 """Fields whose values are always secrets."""
 
 _MONITOR_TEXTS = ("request_body", "send", "client_key")
-"""The fields of monitors that are hidden as a whole if they have a secret."""
+"""The fields of monitors that are hidden completely if they contain a secret."""
 
-_WITH_SECRETS = (Monitor.kind, Zone.kind)
-_WITH_PLACEHOLDERS = (*_WITH_SECRETS, ContactGroup.kind)
+_KINDS_TO_REDACT = (Monitor.kind, Zone.kind)
+"""The kinds whose secrets `body_without_secrets` replaces."""
+_KINDS_WITH_PLACEHOLDERS = (*_KINDS_TO_REDACT, ContactGroup.kind)
 _RECORD_FIELDS = ("records", "dynamic_records")
-"""Long lists without secrets, which are not searched."""
+"""Fields of zones that are not searched for secrets: they have none, and can be very long."""
 
 
 def is_secret_header(name: str) -> bool:
@@ -40,7 +41,7 @@ def is_secret_header(name: str) -> bool:
     return CREDENTIAL_WORDS.search(name) is not None
 
 
-def hidden_field(name: str, value: Any) -> Any:
+def redact_field(name: str, value: Any) -> Any:
     """The value of a field of any document or part, with placeholders for the secrets in it."""
     if name in SECRET_FIELDS:
         return HIDDEN if value else value
@@ -51,25 +52,26 @@ def hidden_field(name: str, value: Any) -> Any:
     if name == "send" and isinstance(value, str):
         return HIDDEN if is_secret_payload(value) else value
     if isinstance(value, Mapping):
-        return {key: hidden_field(key, member) for key, member in value.items()}
+        return {key: redact_field(key, member) for key, member in value.items()}
     if name in _RECORD_FIELDS or not isinstance(value, list | tuple):
         return value
-    return type(value)([hidden_field("", member) for member in value])
+    members = [redact_field(name="", value=member) for member in value]  # members of a list have no field name
+    return tuple(members) if isinstance(value, tuple) else members
 
 
 def without_secrets(document: D) -> D:
     """The document with a placeholder for each secret."""
     if isinstance(document, Monitor):
         names = type(document).model_fields.keys() & {"headers", *_MONITOR_TEXTS}
-        hidden = {name: hidden_field(name, getattr(document, name)) for name in names}
-        return document.model_copy(update=hidden)
+        redacted_fields = {name: redact_field(name, getattr(document, name)) for name in names}
+        return document.model_copy(update=redacted_fields)
     if isinstance(document, ContactGroup):
         channels = (
             channel.model_copy(update={"url": HIDDEN}) if channel.url else channel for channel in document.channels
         )
         return document.model_copy(update={"channels": tuple(channels)})
     if isinstance(document, Zone) and (document.tsig or document.updates):
-        return cast(D, _with_secrets(document, lambda key: HIDDEN))
+        return cast(D, _replace_tsig_secrets(document, lambda key: HIDDEN))
     return document
 
 
@@ -85,21 +87,26 @@ def body_without_private_key(body: Mapping[str, Any]) -> Mapping[str, Any]:
     return {**body, "client_key": HIDDEN} if body.get("client_key") else body
 
 
-def _with_secrets(zone: Zone, secret_of: Callable[[TsigKey], str]) -> Zone:
-    """The zone with other secrets, or placeholders, in its TSIG keys."""
+def _replace_tsig_secrets(zone: Zone, secret_of: Callable[[TsigKey], str]) -> Zone:
+    """A copy of the zone in which each TSIG key has the secret, or the placeholder, that `secret_of` returns for it."""
 
-    def replaced(key: TsigKey) -> TsigKey:
+    def with_new_secret(key: TsigKey) -> TsigKey:
         return key.model_copy(update={"secret": secret_of(key)})
 
-    updates = tuple(permission.model_copy(update={"key": replaced(permission.key)}) for permission in zone.updates)
-    tsig = replaced(zone.tsig) if zone.tsig else None
-    return zone.model_copy(update={"tsig": tsig, "updates": updates})
+    permissions = []
+    for permission in zone.updates:
+        key = with_new_secret(permission.key)
+        permissions.append(permission.model_copy(update={"key": key}))
+    tsig = with_new_secret(zone.tsig) if zone.tsig else None
+    return zone.model_copy(update={"tsig": tsig, "updates": tuple(permissions)})
 
 
 def body_without_secrets(kind: str, body: Mapping[str, Any]) -> Mapping[str, Any]:
     """The stored body of a monitor or zone, with placeholders for its secrets. The body may be from another release.
-    Bodies of contact groups stay as they are, because only operators read them."""
-    return {name: hidden_field(name, value) for name, value in body.items()} if kind in _WITH_SECRETS else body
+    Contact groups are not redacted, because only roles that may see their URLs can read their stored bodies."""
+    if kind not in _KINDS_TO_REDACT:
+        return body
+    return {name: redact_field(name, value) for name, value in body.items()}
 
 
 def with_stored_secrets(documents: Iterable[Document], stored: Config) -> list[Document]:
@@ -108,19 +115,22 @@ def with_stored_secrets(documents: Iterable[Document], stored: Config) -> list[D
     restored_documents = []
     problems = []
     for document in documents:
-        if document.kind in _WITH_PLACEHOLDERS:
-            document, missing_fields = _restored(document, stored.documents.get((document.kind, document.key)))
-            for field in missing_fields:
-                reason = Reason("secret_not_stored", given=HIDDEN)
-                problems.append(Problem(f"{document.kind} {document.key}", field, reason))
-        restored_documents.append(document)
+        if document.kind not in _KINDS_WITH_PLACEHOLDERS:
+            restored_documents.append(document)
+            continue
+        stored_document = stored.documents.get((document.kind, document.key))
+        restored, missing_fields = _restored(document, stored_document)
+        restored_documents.append(restored)
+        for field in missing_fields:
+            reason = Reason("secret_not_stored", given=HIDDEN)
+            problems.append(Problem(f"{document.kind} {document.key}", field, reason))
     if problems:
         raise DocumentError(problems)
     return restored_documents
 
 
 def _restored(document: Document, stored: Document | None) -> tuple[Document, list[str]]:
-    """The document with its stored secrets, and the fields whose placeholders stand for nothing."""
+    """The document with its stored secrets, and the fields that have a placeholder but no stored secret."""
     if isinstance(document, Monitor):
         return _with_stored_credentials(document, stored)
     if isinstance(document, ContactGroup):
@@ -133,67 +143,72 @@ def _restored(document: Document, stored: Document | None) -> tuple[Document, li
 def _with_stored_credentials(monitor: Monitor, stored: Document | None) -> tuple[Monitor, list[str]]:
     """Restores secret headers, the request body, the payload and the key of the client certificate."""
     restored: dict[str, Any] = {}
-    missing: list[str] = []
+    missing_fields: list[str] = []
     headers = getattr(monitor, "headers", {})
     if HIDDEN in headers.values():
-        restored["headers"], missing = _with_stored_headers(headers, getattr(stored, "headers", {}))
+        restored["headers"], missing_fields = _with_stored_headers(headers, getattr(stored, "headers", {}))
     for name in _MONITOR_TEXTS:
         if getattr(monitor, name, None) != HIDDEN:
             continue
         if secret := getattr(stored, name, None):
             restored[name] = secret
         else:
-            missing.append(name)
-    return monitor.model_copy(update=restored) if restored else monitor, missing
+            missing_fields.append(name)
+    restored_monitor = monitor.model_copy(update=restored) if restored else monitor
+    return restored_monitor, missing_fields
 
 
 def _with_stored_headers(headers: Mapping[str, str], stored: Mapping[str, str]) -> tuple[dict[str, str], list[str]]:
-    """Restores the values of secret headers. Their names are the same in upper and lower case."""
+    """Restores the values of secret headers. Header names are compared without regard to case."""
     stored_values = {name.lower(): value for name, value in stored.items()}
     restored = dict(headers)
-    missing = []
+    missing_fields = []
     for name, value in headers.items():
         if value == HIDDEN and is_secret_header(name):
             if name.lower() in stored_values:
                 restored[name] = stored_values[name.lower()]
             else:
-                missing.append(f"headers.{name}")
-    return restored, missing
+                missing_fields.append(f"headers.{name}")
+    return restored, missing_fields
 
 
 def _with_stored_urls(group: ContactGroup, stored: Sequence[Channel]) -> tuple[ContactGroup, list[str]]:
     """Restores the URLs of channels."""
     channels = []
-    missing = []
+    missing_fields = []
     for index, channel in enumerate(group.channels):
         url = _stored_url(group.channels, index, stored)
         channels.append(channel.model_copy(update={"url": url}))
         if url == HIDDEN:
-            missing.append(f"channels.{index}.url")
-    return group.model_copy(update={"channels": tuple(channels)}), missing
+            missing_fields.append(f"channels.{index}.url")
+    return group.model_copy(update={"channels": tuple(channels)}), missing_fields
 
 
 def _with_stored_keys(zone: Zone, stored: Zone | None) -> tuple[Zone, list[str]]:
-    """Restores TSIG keys. A key for updates is found by its name; the key for transfers may also have been renamed."""
+    """Restores the secrets of TSIG keys, which are matched with the stored keys by name."""
     keys = [("tsig", zone.tsig)] if zone.tsig else []
     keys += [(f"updates.{index}.key", permission.key) for index, permission in enumerate(zone.updates)]
     if not any(key.secret == HIDDEN for _, key in keys):
         return zone, []
     secrets = {permission.key.name: permission.key.secret for permission in stored.updates} if stored else {}
     if stored and stored.tsig:
+        # The key for transfers may have been renamed: keep its stored secret under the new name.
         transfer_key = zone.tsig or stored.tsig
         secrets.setdefault(transfer_key.name, stored.tsig.secret)
 
     def secret_of(key: TsigKey) -> str:
         return secrets.get(key.name, HIDDEN) if key.secret == HIDDEN else key.secret
 
-    missing = [f"{field}.secret" for field, key in keys if key.secret == HIDDEN and key.name not in secrets]
-    return _with_secrets(zone, secret_of), missing
+    missing_fields = [f"{field}.secret" for field, key in keys if key.secret == HIDDEN and key.name not in secrets]
+    return _replace_tsig_secrets(zone, secret_of), missing_fields
 
 
 def _stored_url(channels: Sequence[Channel], index: int, stored: Sequence[Channel]) -> str:
-    """The URL of a channel. A placeholder stands for the URL of the only stored channel with the same title. If several
-    have that title, the channel at the same index counts, provided that the number of channels has not changed."""
+    """The URL of the channel at `index`, or the placeholder if no stored URL matches.
+
+    A placeholder stands for the URL of the only stored channel with the same title. If several stored channels have
+    that title, the one at the same index is used, provided that the number of channels has not changed.
+    """
     channel = channels[index]
     if channel.url != HIDDEN:
         return channel.url

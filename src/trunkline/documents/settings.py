@@ -25,7 +25,7 @@ Prefixes = Annotated[tuple[str, ...], Field(max_length=MAX_EXEMPT), AfterValidat
 
 
 class _Limits(Part):
-    """The fields that have the same name in both sections."""
+    """The fields that have the same name in `rate_limit` and in `floods`."""
 
     slip: Slip = Field(
         2, description="above a rate, one response in this many is sent truncated, the others are dropped; 0: all are"
@@ -107,7 +107,7 @@ class DnsSettings(Part):
 
 
 NO_LIMIT = 10_000_000
-"""More documents than a node can hold."""
+"""A limit that is never reached, because a node cannot hold so many documents."""
 
 Limit = Annotated[int, Field(strict=True, ge=1, le=NO_LIMIT)]
 Days = Annotated[int, Field(strict=True, ge=1, le=36_500)]
@@ -186,7 +186,8 @@ class AlertSettings(Part):
 
     @property
     def zone(self) -> ZoneInfo | None:
-        """The time zone. None if it is not set or this machine does not know it, so that settings stay readable."""
+        """The time zone; None if it is not set, or unknown on this machine. An unknown time zone is not an error,
+        because stored settings must be readable on every node."""
         try:
             return ZoneInfo(self.time_zone)
         except (ValueError, OSError, ZoneInfoNotFoundError):
@@ -234,12 +235,12 @@ class Settings(Document):
 
     @model_validator(mode="after")
     def _rate_limit_equals_floods(self) -> Self:
-        """Sets whichever of the two is missing. Only `floods` is stored and returned, for older clients."""
-        names = _EARLIER_NAMES.items()
+        """Sets `rate_limit` from `floods`, or the reverse. Only `floods` is stored and returned, for older clients."""
+        name_pairs = _EARLIER_NAMES.items()
         if "rate_limit" not in self.model_fields_set:
-            self.__dict__["rate_limit"] = RateLimit(**{new: getattr(self.floods, old) for new, old in names})
+            self.__dict__["rate_limit"] = RateLimit(**{new: getattr(self.floods, old) for new, old in name_pairs})
             return self
-        floods = Floods(**{old: getattr(self.rate_limit, new) for new, old in names})
+        floods = Floods(**{old: getattr(self.rate_limit, new) for new, old in name_pairs})
         if "floods" in self.model_fields_set and floods != self.floods:
             raise ValueError("rate_limit and floods have different values: keep rate_limit, and leave floods out")
         self.__dict__["floods"] = floods

@@ -17,13 +17,14 @@ from trunkline.documents.settings import Settings
 
 
 def applies_later(config: Config, node: str) -> bool:
-    """Whether that node waits for others before it applies new documents."""
-    first = config.settings.rollout.first
-    return bool(first) and node not in first and len(config.nodes) > 1
+    """Whether the node waits for the first nodes of the rollout before it applies new documents."""
+    first_nodes = config.settings.rollout.first
+    return bool(first_nodes) and node not in first_nodes and len(config.nodes) > 1
 
 
 def is_staged(kind: str) -> bool:
-    """Whether changes of this kind wait. Overrides, maintenance, tokens and what nodes write themselves do not."""
+    """Whether changes of this kind wait for the first nodes. Overrides, maintenance, tokens and the documents that
+    nodes write take effect at once."""
     return kind in SECTION_OF and kind not in (Override.kind, Maintenance.kind)
 
 
@@ -34,20 +35,21 @@ def staged_changes(before: Config, after: Config) -> set[Key]:
 
 
 def with_urgent_changes(answered: Config, newest: Config) -> Config:
-    """The documents to answer with while changes wait: the old ones, with only the changes that do not wait."""
+    """The config to answer from while staged changes wait: `answered`, which the node uses now, plus those changes
+    from `newest` that do not have to wait."""
     changed = {(kind, name) for kind, name in differences(answered, newest) if not is_staged(kind)}
     urgent = changed - delayed(changed, answered, newest)
     if not urgent:
         return answered
     put = [newest.documents[key] for key in urgent if key in newest.documents]
     deleted = [key for key in urgent if key not in newest.documents]
-    return answered.changed(put, deleted, answered.revision, newest.revisions)
+    return answered.changed(put, deleted, revision=answered.revision, written=newest.revisions)
 
 
 def delayed(keys: Collection[Key], answered: Config, newest: Config) -> set[Key]:
     """The documents among `keys` that must wait for a staged change, although their own kind is not staged.
 
-    - If a waiting change deletes an address, as a rename does, the override of that address stays in effect until then.
+    - If a staged change deletes an address, as a rename does, its override stays in effect until that change applies.
     - Nodes determine active members and last good addresses from other documents. While those documents differ between
       nodes, each node would overwrite what another has written.
     - The serial of a zone increases together with its records.
@@ -55,7 +57,7 @@ def delayed(keys: Collection[Key], answered: Config, newest: Config) -> set[Key]
     if not keys:
         return set()
     staged = staged_changes(answered, newest)
-    differing = answered.dependents(staged) | newest.dependents(staged)
+    affected_by_staged = answered.dependents(staged) | newest.dependents(staged)
     changes_rankings = any(kind in (Location.kind, Settings.kind) for kind, _ in staged)
 
     def waits(kind: str, name: str) -> bool:
@@ -66,6 +68,6 @@ def delayed(keys: Collection[Key], answered: Config, newest: Config) -> set[Key]
         if kind == Ranking.kind and changes_rankings:
             return True
         owners = {*answered.referrers(kind, name), *newest.referrers(kind, name)}
-        return kind in (ActiveMember.kind, Ranking.kind, LastGood.kind) and not differing.isdisjoint(owners)
+        return kind in (ActiveMember.kind, Ranking.kind, LastGood.kind) and not affected_by_staged.isdisjoint(owners)
 
     return {key for key in keys if waits(*key)}

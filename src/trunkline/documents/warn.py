@@ -29,28 +29,29 @@ from trunkline.reasons.reason import Reason
 
 def warn(config: Config, changed: Iterable[Key] | None = None) -> list[Problem]:
     """All warnings about a valid config; with `changed`, only the warnings that these documents can have caused."""
-    once = OncePerSettings()
-    hosts = HostWarnings(config)
+    once_per_settings = OncePerSettings()
+    host_warnings = HostWarnings(config)
     warnings = []
     for document in _affected(config, changed):
-        for warning in findings(_warnings_of_document, document, config, once, hosts):
+        for warning in findings(_warnings_of_document, document, config, once_per_settings, host_warnings):
             warnings.append(warning.at(f"{document.kind} {document.key}"))
     return warnings
 
 
 def _affected(config: Config, changed: Iterable[Key] | None) -> Iterable[Document]:
-    """The documents that may have new warnings; all of them without `changed`."""
+    """The documents that the changes may have given new warnings, or all documents if `changed` is None."""
     if changed is None:
         return config.documents.values()
     affected = config.dependent_names(changed)
-    changed_zones = set(affected.get(Zone.kind, ()))  # a zone depends on no other object
+    changed_zones = set(affected.get(Zone.kind, ()))  # zones refer to nothing, so these were changed themselves
     if changed_zones:
-        for kind, key in (*_inside_zones(changed_zones, config), *affected_through_hosts(changed_zones, config)):
+        keys = [*_inside_zones(changed_zones, config), *affected_through_hosts(changed_zones, config)]
+        for kind, key in keys:
             affected.setdefault(kind, {})[key] = None
     documents: list[Document] = []
     for kind in sorted(affected):
-        existing = config.of_kind(kind)
-        documents += [existing[key] for key in sorted_in_steps(affected[kind]) if key in existing]
+        documents_of_kind = config.of_kind(kind)
+        documents += [documents_of_kind[key] for key in sorted_in_steps(affected[kind]) if key in documents_of_kind]
     return documents
 
 
@@ -67,7 +68,7 @@ def _inside_zones(zones: Container[str], config: Config) -> Iterator[Key]:
 
 
 def _warnings_of_document(
-    document: Document, config: Config, once: OncePerSettings, hosts: HostWarnings
+    document: Document, config: Config, once_per_settings: OncePerSettings, host_warnings: HostWarnings
 ) -> Iterable[FieldProblem]:
     match document:
         case Address():
@@ -75,7 +76,7 @@ def _warnings_of_document(
         case Pool():
             return _warnings_of_pool(document, config)
         case AccessDomain():
-            return _warnings_of_access_domain(document, config, once, hosts)
+            return _warnings_of_access_domain(document, config, once_per_settings, host_warnings)
         case Zone():
             return zone_warnings(document, config)
         case Settings():
@@ -103,19 +104,19 @@ def _warnings_of_settings(settings: Settings, config: Config) -> FieldProblems:
 
 
 def _warnings_of_access_domain(
-    domain: AccessDomain, config: Config, once: OncePerSettings, hosts: HostWarnings
+    domain: AccessDomain, config: Config, once_per_settings: OncePerSettings, host_warnings: HostWarnings
 ) -> FieldProblems:
-    yield from once(_warnings_of_steering, domain, config)
+    yield from once_per_settings(_warnings_of_steering, domain, config)
     zone = config.zone_of(domain.name)
     if zone is None or not domain.enabled:
         return
     yield from _warnings_of_other_records(domain, zone, config)
     yield from gap_problems(domain, zone, config)
     yield from unsteered_records(domain, zone, config)
-    yield from hosts.of_hints(domain)
-    if targets := once(cname_targets, domain, config):
+    yield from host_warnings.of_hints(domain)
+    if targets := once_per_settings(cname_targets, domain, config):
         _, field = targets[0]
-        yield from hosts.of_alias(domain, field)
+        yield from host_warnings.of_alias(domain, field)
         yield from _warnings_of_shared_alias(domain, zone, config)
 
 
@@ -128,8 +129,8 @@ def _warnings_of_steering(domain: SteeringSettings, config: Config) -> FieldProb
     if domain.all_down_records and domain.all_down != "records":
         yield FieldProblem("all_down_records", Reason("all_down_records_ignored", all_down=domain.all_down))
     yield from _warnings_of_alerts(domain)
-    members = (ref.address for pool in pools if pool.enabled for ref in pool.addresses)
-    if domain.enabled and not any(config.addresses[name].enabled for name in members):
+    address_names = (ref.address for pool in pools if pool.enabled for ref in pool.addresses)
+    if domain.enabled and not any(config.addresses[name].enabled for name in address_names):
         yield FieldProblem("pools", Reason("no_enabled_pool"))
 
 
@@ -144,13 +145,14 @@ def _warnings_of_alerts(domain: SteeringSettings) -> FieldProblems:
 
 
 def _warnings_of_other_records(domain: AccessDomain, zone: Zone, config: Config) -> FieldProblems:
-    """Other records of the zone at the same name, and DNAME records above it."""
-    other_types = set(_other_access_domains(domain, config))
+    """Warns if the access domain hides other records at its name, or is itself below a DNAME record."""
+    other_types = set(_types_with_other_targets(domain, config))
     if zone.contents.dnames or not zone.contents.has_none_at(domain.name):
         name = parse_name(domain.name)
-        if above := above_in(name, zone.contents.dnames):
-            yield FieldProblem("name", Reason("dname_above", above=above, name=domain.name))
-        other_types.update(type_.name for type_ in zone.contents.sets.get(name, {}) if type_ not in ALLOWED_WITH_CNAME)
+        if dname_owner := above_in(name, zone.contents.dnames):
+            yield FieldProblem("name", Reason("dname_above", above=dname_owner, name=domain.name))
+        types_at_name = zone.contents.sets.get(name, {})
+        other_types.update(type_.name for type_ in types_at_name if type_ not in ALLOWED_WITH_CNAME)
     other_types.discard(domain.type)
     if not other_types:
         return
@@ -163,7 +165,10 @@ def _warnings_of_other_records(domain: AccessDomain, zone: Zone, config: Config)
 
 
 def _warnings_of_shared_alias(domain: AccessDomain, zone: Zone, config: Config) -> FieldProblems:
-    """Warns if only a share of the queries gets a CNAME: it then does not answer for the other address type."""
+    """Warns if weights give a CNAME to only some of the queries, and nothing else answers the other address type.
+
+    The CNAME of an access domain for A then does not answer AAAA queries, and the reverse.
+    """
     pools = (config.pools[ref.pool] for ref in domain.pools)
     pool_types = {pool.type for pool in pools if pool.enabled}
     if len(pool_types) < 2 or not find_policy(domain.policy).by_weight:
@@ -175,9 +180,9 @@ def _warnings_of_shared_alias(domain: AccessDomain, zone: Zone, config: Config) 
         yield FieldProblem("policy", Reason("cname_for_share", type=other_type))
 
 
-def _other_access_domains(domain: AccessDomain, config: Config) -> list[str]:
-    """Types of other access domains at the same name that lead to other targets. Clients query A and AAAA
-    separately."""
+def _types_with_other_targets(domain: AccessDomain, config: Config) -> list[str]:
+    """The types of the other enabled access domains at this name whose CNAME targets differ from those of `domain`.
+    The difference matters, because clients query A and AAAA separately."""
     types: list[str] = []
     for type_ in ANSWERS_WITH:
         other = config.access_domains.get(f"{domain.name}/{type_}")
@@ -193,7 +198,7 @@ def _target_names(domain: AccessDomain, config: Config) -> set[str]:
 
 
 def _warnings_of_members(field: str, owner: SteeringSettings | Pool, members: Sequence[Share]) -> FieldProblems:
-    """Settings of pools or addresses in a list that its policy does not use, or needs."""
+    """Warns about settings of a list of pools or addresses that its policy ignores, or that it needs but lacks."""
     policy = find_policy(owner.policy)
     if owner.sequence_mode == "non_preemptive" and not policy.keeps_active:
         reason = Reason("sequence_mode_ignored", policy=policy.name, policies=policies_with("keeps_active"))
@@ -210,18 +215,19 @@ def _warnings_of_members(field: str, owner: SteeringSettings | Pool, members: Se
 
 
 def _warnings_of_missing_lines(field: str, members: Sequence[Share]) -> FieldProblems:
-    """For a policy that uses lines. If no member has the line default, the first member serves all other clients."""
-    substitute = None
+    """Warns about missing lines in a list whose policy uses lines. If no member has the line `default`, the first
+    member serves all other clients, and so needs no lines."""
+    default_member = None
     if members and not any("default" in member.lines for member in members):
-        substitute = min(members, key=lambda member: member.serial)
+        default_member = min(members, key=lambda member: member.serial)
         yield FieldProblem(field, Reason("no_default"))
     for index, member in enumerate(members):
-        if not member.lines and member is not substitute:
+        if not member.lines and member is not default_member:
             yield FieldProblem(f"{field}.{index}", Reason("member_without_lines"))
 
 
 def _warnings_of_standbys(pool: Pool, config: Config) -> FieldProblems:
-    """Standby addresses after an address that is never down."""
+    """Warns about standbys that are never used, because an earlier address has no monitor and so is never down."""
     references = sorted(pool.addresses, key=lambda ref: ref.serial)
     addresses = [config.addresses[ref.address] for ref in references]
     enabled = [address for address in addresses if address.enabled]

@@ -1,4 +1,4 @@
-"""Typed text as words: lists with Chinese or English punctuation, and searches whose words may have any order."""
+"""Splits typed text into words, with Chinese or English punctuation, and searches for words in any order."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def words_of(text: str) -> list[str]:
 
 def has_word(text: str, word: str) -> bool:
     """Whether a text in lower case contains the word. Chinese has no spaces, so a Chinese word may also match as two
-    separate parts: 中国电信广东 has 广东电信."""
+    separate parts: the text 中国电信广东 matches the word 广东电信."""
     if word in text:
         return True
     return not word.isascii() and any(word[:cut] in text and word[cut:] in text for cut in range(2, len(word)))

@@ -8,7 +8,7 @@ from collections.abc import Callable, Mapping
 from difflib import get_close_matches
 from typing import Any
 
-from trunkline.documents.document import REASONS_OF_PATTERNS, Part
+from trunkline.documents.document import CODE_BY_PATTERN, Part
 from trunkline.documents.reading.secret_values import hidden, is_secret, shown_value, without_credentials
 from trunkline.documents.reading.text_length import Path
 from trunkline.errors import Problem
@@ -51,7 +51,7 @@ def _reason_of(error: Any) -> Reason:
     code = _ERROR_TYPE_ALIASES.get(error["type"], error["type"])
     if value is None and code not in ("missing", "extra_forbidden"):
         return Reason("no_value")
-    code = REASONS_OF_PATTERNS.get(context.get("pattern"), code)
+    code = CODE_BY_PATTERN.get(context.get("pattern"), code)
     if code not in PROBLEMS:
         message = re.sub("^Input ", "", error["msg"])
         error_text = message[:1].lower() + message[1:]
