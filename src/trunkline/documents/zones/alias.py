@@ -1,6 +1,6 @@
-"""The record type ALIAS: its name is answered with the IP addresses of a host name, which the nodes resolve.
+"""The record type ALIAS: queries for its name get the IP addresses of another host name, which the nodes resolve.
 
-Unlike a CNAME, it can stand at the apex and beside other records. The record itself is never sent to a client.
+Unlike a CNAME, an ALIAS record is allowed at the apex and beside other records. It is never sent to a client itself.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ class AliasData(UncompressedNS):
     """The data of an ALIAS record: the host name in `target`."""
 
 
-# The name comes first: dnspython gives a type its name when the type's object is made, and keeps that object.
+# Register the name before the second `make`: dnspython names a type when it creates the type's object, and caches it.
 dns.rdatatype.register_type(RdataType.make(ALIAS_NUMBER), "ALIAS")
 ALIAS = RdataType.make(ALIAS_NUMBER)
 dns.rdata.register_type(AliasData, ALIAS, "ALIAS")
@@ -40,7 +40,7 @@ def type_from_text(text: str) -> RdataType:
 
 
 def alias_problems(name: dns.name.Name, rdatas: Sequence[dns.rdata.Rdata], field: str) -> FieldProblems:
-    """A name can have one ALIAS record, and its target must be a host name."""
+    """Problems of the ALIAS records at a name: there may be only one, and its target must be a host name."""
     if len(rdatas) > 1:
         yield FieldProblem(field, Reason("several_aliases", name=to_text(name), count=len(rdatas)))
     target = to_text(rdatas[0].target)  # type: ignore[attr-defined]

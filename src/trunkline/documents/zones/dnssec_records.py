@@ -1,5 +1,5 @@
-"""DNSSEC records in zone documents: signatures and keys, which are not served, and the DS records that connect a signed
-zone to its parent."""
+"""Checks the DNSSEC records in zone documents: signatures and keys, which are not served, and the DS records that
+connect a signed zone to its parent."""
 
 from __future__ import annotations
 
@@ -18,25 +18,30 @@ from trunkline.documents.zones.zone import Zone
 from trunkline.reasons.reason import Reason
 
 _PARENT_SIGNALS = (RdataType.CDS, RdataType.CDNSKEY)
+"""The types with which a zone asks its parent to change the DS records (RFC 7344)."""
 
 
 def dnssec_problems(contents: Contents, *, signed: bool, moving: bool = False) -> FieldProblems:
-    """One problem for all DNSSEC records. If the node does not sign the zone, validating resolvers answer SERVFAIL for
-    missing signatures. If it does, it replaces the records, except for the keys of a zone that is `moving`."""
-    fields = dict(_dnssec_fields(contents))
+    """A single problem that covers all DNSSEC records in the document, such as those of an imported signed zone.
+
+    If the zone is not `signed` by the node, validating resolvers answer SERVFAIL because signatures are missing. If it
+    is, the node replaces these records with its own, except for the DNSKEY records of a zone that is `moving`.
+    """
+    field_by_type = dict(_dnssec_fields(contents))
     if moving:
-        fields.pop(RdataType.DNSKEY, None)
-    if fields:
-        types = tuple(type_.name for type_ in (*DNSSEC_TYPES, RdataType.DS) if type_ in fields)
+        field_by_type.pop(RdataType.DNSKEY, None)
+    if field_by_type:
+        types = tuple(type_.name for type_ in (*DNSSEC_TYPES, RdataType.DS) if type_ in field_by_type)
         reason = Reason("dnssec_records_replaced" if signed else "dnssec_records", types=types)
-        if RdataType.DNSKEY in fields:
+        if RdataType.DNSKEY in field_by_type:
             reason = reason.with_remedy(Reason("move_or_delete_keys"))
-        yield FieldProblem(min(fields.values(), key=_position), reason)
+        first_field = min(field_by_type.values(), key=_position)
+        yield FieldProblem(first_field, reason)
 
 
 def replaced_types(contents: Contents) -> frozenset[int]:
     """The record types in the document that are dropped when the zone is signed, because the node creates such records
-    itself. DS counts only at the apex."""
+    itself. DS is included only if the apex has a DS record."""
     return frozenset(int(type_) for type_, _ in _dnssec_fields(contents))
 
 
@@ -89,7 +94,7 @@ def fits(keys: ZoneKeys, record: dns.rdata.Rdata) -> bool:
 
 
 def _delegation_problems(zone: Zone) -> FieldProblems:
-    """DS records that have no effect."""
+    """Warns about DS records that have no effect: those without NS records, and those in an unsigned zone."""
     contents = zone.contents
     ds_fields = []
     for name, types in contents.sets.items():
@@ -103,7 +108,7 @@ def _delegation_problems(zone: Zone) -> FieldProblems:
 
 
 def _parent_ds_problems(zone: Zone, parent: Zone, keys: ZoneKeys | None) -> FieldProblems:
-    """Whether the signed parent zone has the DS record of this zone, and no others."""
+    """Warns if the signed parent zone lacks the DS record of this zone, or has only DS records that match no key."""
     ds_set = parent.contents.sets.get(parse_name(zone.name), {}).get(RdataType.DS)
     ds_records = ds_set.rdatas if ds_set else ()
     if ds_records and not zone.dnssec:

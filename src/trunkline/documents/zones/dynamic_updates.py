@@ -1,4 +1,4 @@
-"""Who may change the records of a zone by dynamic updates (RFC 2136), and which of them."""
+"""Permissions for dynamic updates (RFC 2136): which key may change which records of a zone."""
 
 from __future__ import annotations
 
@@ -17,13 +17,13 @@ from trunkline.documents.zones.records import DNSSEC_TYPES, name_problem
 from trunkline.reasons.reason import Reason
 
 NEVER_UPDATED = frozenset({RdataType.SOA, *DNSSEC_TYPES})
-"""Types that the node itself creates."""
+"""Types that updates may never change, because the node creates them itself."""
 
 ONLY_IF_LISTED = frozenset({RdataType.NS, RdataType.DS, RdataType.DNAME})
-"""Types that redirect all names below their owner. A permission allows them only if it lists them."""
+"""Types that redirect all names below their owner. A permission allows such a type only if its `types` list it."""
 
 ANY_NAME = "*"
-"""The last label of an entry in `names` that applies to all parts of the zone."""
+"""As the last label of an entry in `names`, this stands for any name in the zone, as in `_acme-challenge.*`."""
 
 
 def _normalize_type(text: str) -> str:
@@ -66,14 +66,15 @@ class UpdatePermission(Part):
 
 
 def permission_problems(permissions: Sequence[UpdatePermission], tsig: TsigKey | None, zone: str) -> FieldProblems:
-    """Names outside the zone, and different keys with the same name."""
+    """Problems in the permissions: names outside the zone, and different keys that have the same name."""
     origin = dns.name.from_text(zone)
     keys = {tsig.name: tsig} if tsig else {}
     for index, permission in enumerate(permissions):
         for number, name in enumerate(permission.names):
             if problem := name_problem(origin, _fixed_part(name) or "@", f"updates.{index}.names.{number}"):
                 yield problem
-        if keys.setdefault(permission.key.name, permission.key) != permission.key:
+        first_key_with_name = keys.setdefault(permission.key.name, permission.key)
+        if first_key_with_name != permission.key:
             yield FieldProblem(f"updates.{index}.key", Reason("key_differs", name=permission.key.name))
 
 
@@ -82,7 +83,7 @@ def may_change(
 ) -> bool:
     """Whether the holder of these permissions may change records of this name and type in the zone `origin`.
 
-    None stands for any type.
+    If `type_` is None, only the name is checked.
     """
     if name == origin and type_ == RdataType.NS:
         return False
@@ -108,17 +109,21 @@ def keys_of(permissions: Iterable[UpdatePermission]) -> list[TsigKey]:
 
 
 def _fixed_part(pattern: str) -> str:
-    """`_acme-challenge` for `_acme-challenge.*`."""
+    """An entry of `names` without its final `.*`: `_acme-challenge.*` gives `_acme-challenge`."""
     return pattern.removesuffix(ANY_NAME).removesuffix(".") if _is_pattern(pattern) else pattern
 
 
-def _is_pattern(written: str) -> bool:
-    return written == ANY_NAME or written.endswith(f".{ANY_NAME}")
+def _is_pattern(entry: str) -> bool:
+    return entry == ANY_NAME or entry.endswith(f".{ANY_NAME}")
 
 
-def _covers(written: str, name: dns.name.Name, origin: dns.name.Name) -> bool:
-    if not _is_pattern(written):
-        return name.is_subdomain(dns.name.from_text(written, origin))
-    wanted = dns.name.from_text(_fixed_part(written) or "@", None).canonicalize().labels
+def _covers(entry: str, name: dns.name.Name, origin: dns.name.Name) -> bool:
+    """Whether an entry of `names` covers the name. With a final `.*`, its labels may be anywhere in the name."""
+    if not _is_pattern(entry):
+        return name.is_subdomain(dns.name.from_text(entry, origin))
+    fixed_labels = dns.name.from_text(_fixed_part(entry) or "@", None).canonicalize().labels
     labels = name.relativize(origin).canonicalize().labels
-    return any(labels[start : start + len(wanted)] == wanted for start in range(len(labels) - len(wanted) + 1))
+    return any(
+        labels[start : start + len(fixed_labels)] == fixed_labels
+        for start in range(len(labels) - len(fixed_labels) + 1)
+    )

@@ -1,7 +1,7 @@
-"""Warnings about records that name a host: the host is an alias, or the record lets clients bypass an access domain.
+"""Warnings about records that point to a host: the host is an alias, or the record lets clients bypass steering.
 
-The records and the host can be in different zones. If the host is an access domain, the warning is about the access
-domain, because a change of its pools can cause the warning.
+The record and the host can be in different zones. If the host is an access domain, the warning is reported for the
+access domain and not for the zone, because a change of its pools can cause the warning.
 """
 
 from __future__ import annotations
@@ -26,14 +26,15 @@ _TYPE_OF_HINT = {"ipv4hint": "A", "ipv6hint": "AAAA"}
 
 
 class HostIndex:
-    """The records that `of_zone` selects in all zones, by host. It is built at first use; most changes need none."""
+    """The records that `select_records` returns for all zones, by host. The index is built at its first use, because
+    most changes do not need it."""
 
-    def __init__(self, config: Config, of_zone: Callable[[Zone], HostRecords]) -> None:
+    def __init__(self, config: Config, select_records: Callable[[Zone], HostRecords]) -> None:
         self._config = config
-        self._of_zone = of_zone
+        self._select_records = select_records
 
     def records_for(self, domain: AccessDomain) -> Sequence[HostRecord]:
-        """The records whose host this access domain answers."""
+        """The records that point to a host for which this access domain answers."""
         index = self._by_wildcard if domain.name.startswith("*.") else self._by_host
         return index.get(domain.name, ())
 
@@ -41,7 +42,7 @@ class HostIndex:
     def _by_host(self) -> HostRecords:
         index: dict[str, list[HostRecord]] = {}
         for zone in self._config.zones.values():
-            for host, records in self._of_zone(zone).items():
+            for host, records in self._select_records(zone).items():
                 index.setdefault(host, []).extend(records)
         return index
 
@@ -54,7 +55,7 @@ class HostIndex:
 
 
 class HostWarnings:
-    """The warnings about access domains of one config."""
+    """Finds the warnings about access domains that records point to, for one config."""
 
     def __init__(self, config: Config) -> None:
         self._config = config
@@ -62,17 +63,20 @@ class HostWarnings:
         self._with_hints = HostIndex(config, lambda zone: zone.hosts_with_hints)
 
     def of_alias(self, domain: AccessDomain, field: str) -> FieldProblems:
-        """MX, NS and SRV records that name an access domain which can answer with a CNAME, because of this field."""
+        """Warns about MX, NS and SRV records that point to an access domain which can answer with a CNAME. `field` is
+        the access domain's field that causes the CNAME."""
         records = self._without_alias.records_for(domain)
         for type_ in sorted({record.type for record in records}):
             owners = list(dict.fromkeys(record.owner for record in records if record.type == type_))
-            more = len(owners) - 1 or None
-            reason = Reason("host_can_be_alias", type=type_.name, owner=to_text(owners[0]), more=more)
+            other_owner_count = len(owners) - 1
+            reason = Reason(
+                "host_can_be_alias", type=type_.name, owner=to_text(owners[0]), more=other_owner_count or None
+            )
             yield FieldProblem(field, reason)
 
     def of_hints(self, domain: AccessDomain) -> FieldProblems:
-        """Address hints for an access domain. If its name has one for A and one for AAAA, each gets the hints of its
-        own type."""
+        """Warns about address hints in SVCB and HTTPS records that let clients bypass this access domain. If the name
+        has access domains for both A and AAAA, each is warned only about the hints of its own type."""
         for record in self._with_hints.records_for(domain):
             owner = to_text(record.owner)
             if domain.type == "CNAME" and owner == domain.name:
@@ -86,8 +90,8 @@ class HostWarnings:
 
 
 def unsteered_records(domain: AccessDomain, zone: Zone, config: Config) -> FieldProblems:
-    """Records at the name of an access domain that clients use in its place: the other kind of address, and HTTPS
-    records with another host."""
+    """Warns about records at the name of an access domain that let clients bypass it: static records of the other
+    address family, and HTTPS records that point to a host without an access domain."""
     if domain.type == "CNAME" or zone.contents.has_none_at(domain.name):
         return
     name = parse_name(domain.name)
@@ -97,9 +101,12 @@ def unsteered_records(domain: AccessDomain, zone: Zone, config: Config) -> Field
     if RdataType[other_type] in sets and not has_other_domain:
         yield FieldProblem("type", Reason("address_not_steered", type=other_type, name=domain.name))
     services = sets.get(RdataType.HTTPS)
-    if services is None or (domain.type == "AAAA" and has_other_domain):
+    if services is None:
         return
-    for host in dict.fromkeys(to_text(service_host(name, rdata, zone.contents.sets)) for rdata in services.rdatas):
+    if domain.type == "AAAA" and has_other_domain:
+        return  # the access domain for A gets the warning
+    hosts = [to_text(service_host(name, rdata, zone.contents.sets)) for rdata in services.rdatas]
+    for host in dict.fromkeys(hosts):  # without duplicates
         if not _is_steered(host, config):
             yield FieldProblem("name", Reason("service_not_steered", name=domain.name, host=host))
 
@@ -111,14 +118,15 @@ def static_aliases(zone: Zone, config: Config) -> FieldProblems:
             continue
         for record in records:
             is_own_server = record.type == RdataType.NS and record.owner == zone.contents.origin
-            if not (is_own_server and config.zone_of(host) is zone):  # `nameserver_problems` reports the others
+            is_reported_elsewhere = is_own_server and config.zone_of(host) is zone  # by `nameserver_problems`
+            if not is_reported_elsewhere:
                 reason = Reason("host_is_alias", type=record.type.name, owner=to_text(record.owner), host=host)
                 yield FieldProblem(record.field, reason)
 
 
 def affected_through_hosts(changed_zones: Collection[str], config: Config) -> Iterator[Key]:
-    """The access domains that are hosts in records of the changed zones, and the zones with a host that is an alias in
-    a changed zone."""
+    """The documents whose host warnings may differ after a change of these zones: access domains that records of a
+    changed zone point to, and other zones whose records point to an alias in a changed zone."""
     for zone in config.zones.values():
         if zone.name in changed_zones:
             for host in (*zone.hosts_without_alias, *zone.hosts_with_hints):
@@ -126,14 +134,14 @@ def affected_through_hosts(changed_zones: Collection[str], config: Config) -> It
                 yield from ((AccessDomain.kind, key) for key in keys if key in config.access_domains)
             continue
         for host in zone.hosts_without_alias:
-            home = config.zone_of(host)
-            if home and home.name in changed_zones and _is_static_alias(host, config):
+            zone_of_host = config.zone_of(host)
+            if zone_of_host and zone_of_host.name in changed_zones and _is_static_alias(host, config):
                 yield Zone.kind, zone.name
 
 
 def _is_static_alias(host: str, config: Config) -> bool:
-    home = config.zone_of(host)
-    if home is None or Targets(home.contents).find(parse_name(host)) is not Target.CNAME:
+    zone_of_host = config.zone_of(host)
+    if zone_of_host is None or Targets(zone_of_host.contents).find(parse_name(host)) is not Target.CNAME:
         return False
     return not any(_is_enabled(host, type_, config) for type_ in ANSWERS_WITH)
 
@@ -143,7 +151,8 @@ def _name_and_wildcards(host: str) -> list[str]:
 
 
 def _answering_name(host: str, config: Config) -> str:
-    """The host itself if it exists or is not hosted, or else the wildcard that would answer for it (RFC 4592)."""
+    """The name whose records answer for a host. That is the host itself if it exists or is outside the hosted zones,
+    and otherwise the wildcard below its closest existing ancestor (RFC 4592)."""
     if config.zone_of(host) is None:
         return host
     closest = next((name for name in with_parents(host) if existing_name(name, config)), host)

@@ -1,4 +1,4 @@
-"""The records of a zone that send clients to a host, by the name of that host."""
+"""Indexes the records of a zone that send clients to a host, such as MX and HTTPS records, by that host's name."""
 
 from __future__ import annotations
 
@@ -19,16 +19,18 @@ NO_ALIAS_TYPES = frozenset({RdataType.MX, RdataType.NS, RdataType.SRV})
 SERVICE_TYPES = frozenset({RdataType.SVCB, RdataType.HTTPS})
 
 MAX_CHAIN = 16
-"""The most CNAME records that are followed from the host of a service."""
+"""The maximum number of CNAME records that are followed from the target of an SVCB or HTTPS record."""
 
 
 class HostRecord(NamedTuple):
-    """A record, and its `field` in the zone's document. `hints` are the parameters that give addresses of the host."""
+    """A record that points to a host."""
 
     owner: dns.name.Name
     type: RdataType
     field: str
+    """The path of the record in the zone's document."""
     hints: tuple[str, ...] = ()
+    """The address hints that the record has: `ipv4hint`, `ipv6hint`, or both."""
 
 
 HostRecords = Mapping[str, Sequence[HostRecord]]
@@ -36,7 +38,8 @@ HostRecords = Mapping[str, Sequence[HostRecord]]
 
 
 def hosts_without_alias(sets: NamedSets) -> HostRecords:
-    """The MX, NS and SRV records by host. Records with the host "." are skipped: they say that there is no service."""
+    """The records whose host must not be an alias (MX, NS and SRV), by host. Records with the host "." are skipped,
+    because they say that there is no service."""
     hosts: dict[dns.name.Name, list[HostRecord]] = {}
     for owner, type_, field, rdata in _records(sets, NO_ALIAS_TYPES):
         host = rdata.exchange if type_ == RdataType.MX else rdata.target
@@ -68,10 +71,12 @@ def service_host(owner: dns.name.Name, rdata: Rdata, sets: NamedSets) -> dns.nam
     return host
 
 
-def _records(sets: NamedSets, wanted: frozenset[RdataType]) -> Iterator[tuple[dns.name.Name, RdataType, str, Any]]:
+def _records(
+    sets: NamedSets, wanted_types: frozenset[RdataType]
+) -> Iterator[tuple[dns.name.Name, RdataType, str, Any]]:
     """Owner, type, field and data of each record of these types."""
     for owner, types in sets.items():
         for type_, record_set in types.items():
-            if type_ in wanted:
+            if type_ in wanted_types:
                 for number, rdata in enumerate(record_set.rdatas):
                     yield owner, type_, f"{record_set.field}.data.{number}", rdata

@@ -11,19 +11,20 @@ from trunkline.documents.document import Document, Part
 from trunkline.documents.zones.move import MoveProgress
 from trunkline.documents.zones.public_key import ENTRY_POINT, SHA256, ZONE_KEY, PublicKey
 
-FLAGS = ZONE_KEY | ENTRY_POINT
-"""A key that signs the whole zone and may have a DS record (RFC 4034 section 2.1)."""
+DNSKEY_FLAGS = ZONE_KEY | ENTRY_POINT
+"""The Zone Key and Secure Entry Point bits (RFC 4034 section 2.1.1): one key signs the zone and has the DS record."""
 
 ALGORITHM = 13
 """ECDSA P-256 with SHA-256 (RFC 6605)."""
 
-_SECRET = ConfigDict(hide_input_in_errors=True)
+_HIDE_SECRETS_IN_ERRORS = ConfigDict(hide_input_in_errors=True)
 
 
 class SigningKey(Part):
-    """A key pair. `announced` says that caches know the key, so that the parent may have its DS record."""
+    """A key pair. Once caches know the key, it is `announced`: CDS and CDNSKEY records ask the parent to publish its DS
+    record."""
 
-    model_config = _SECRET
+    model_config = _HIDE_SECRETS_IN_ERRORS
 
     private: Annotated[str, StringConstraints(pattern="^[0-9a-f]{64}$")] = Field(
         repr=False, description="32 bytes in hexadecimal"
@@ -38,7 +39,7 @@ class SigningKey(Part):
     @property
     def public_key(self) -> PublicKey:
         """The part that is published."""
-        return PublicKey.of(FLAGS, ALGORITHM, bytes.fromhex(self.public))
+        return PublicKey.of(DNSKEY_FLAGS, ALGORITHM, bytes.fromhex(self.public))
 
     @property
     def dnskey(self) -> bytes:
@@ -61,9 +62,9 @@ class SigningKey(Part):
 
 
 class ZoneKeys(Document):
-    """The keys of one zone, the oldest first; never shown. All of them sign every record."""
+    """The signing keys of one zone, oldest first. Each key signs every record. The API never shows this document."""
 
-    model_config = _SECRET
+    model_config = _HIDE_SECRETS_IN_ERRORS
     kind: ClassVar[str] = "zone_keys"
 
     name: DomainName = Field(description="the name of the zone")
@@ -74,12 +75,13 @@ class ZoneKeys(Document):
 
     @property
     def newest(self) -> SigningKey:
-        """The key whose DS record the parent should have, at the latest when it is announced."""
+        """The most recently created key. The parent should get its DS record once the key is announced."""
         return self.keys[-1]
 
     @property
     def announced(self) -> SigningKey | None:
-        """The key whose DS record the parent should have now; None as long as caches may have unsigned answers."""
+        """The newest announced key, whose DS record the parent should have now. None as long as caches may still have
+        unsigned answers."""
         return next((key for key in reversed(self.keys) if key.announced), None)
 
     def rolled(self, key: SigningKey) -> ZoneKeys:
@@ -87,6 +89,6 @@ class ZoneKeys(Document):
         return self.model_copy(update={"keys": (*self.keys, key)})
 
     def retired(self, at: float) -> ZoneKeys:
-        """A copy in which all keys but the newest are to be deleted at that time."""
+        """A copy in which all keys except the newest end at the time `at`. A key that already has an end keeps it."""
         old_keys = [key if key.ends else key.model_copy(update={"ends": at}) for key in self.keys[:-1]]
         return self.model_copy(update={"keys": (*old_keys, self.newest)})

@@ -1,7 +1,7 @@
-"""Splits a zone file into entries and words (RFC 1035 section 5.1). Parentheses join several lines to one entry.
+"""Splits a zone file into entries and words (RFC 1035 section 5.1). Parentheses join several lines into one entry.
 
-$GENERATE is expanded as BIND does: `$GENERATE 1-9/2 host${0,3,d} 60 IN A 192.0.2.$`. The private notations of some
-exporting servers are converted to those of RFC 1035.
+$GENERATE is expanded as in BIND: `$GENERATE 1-9/2 host${0,3,d} 60 IN A 192.0.2.$`. Non-standard notations in the
+exports of some providers are converted to those of RFC 1035.
 """
 
 from __future__ import annotations
@@ -15,26 +15,34 @@ from trunkline.reasons.reason import Reason
 
 _TOKEN = re.compile(
     r"""
-    (?P<space>\s+) | (?P<comment>;.*) | (?P<parenthesis>[()])
-    | (?P<quoted>"(?:[^"\\]|\\.)*") | (?P<word>(?:[^\s;()"\\]|\\.)+(?:(?<==)"(?:[^"\\]|\\.)*")?) | (?P<broken>.)
+      (?P<space>\s+)
+    | (?P<comment>;.*)
+    | (?P<parenthesis>[()])
+    | (?P<quoted>"(?:[^"\\]|\\.)*")
+    | (?P<word>
+        (?:[^\s;()"\\]|\\.)+
+        (?:(?<==)"(?:[^"\\]|\\.)*")?    # a quoted value directly after =, as in alpn="h2"
+      )
+    | (?P<broken>.)                     # a quote that is not closed, or a backslash at the end
     """,
     re.VERBOSE,
 )
-_SPECIAL = re.compile(r'[;()"\\]')
-_TYPED = str.maketrans("\uff08\uff09\uff1b\u201c\u201d\uff02", '();"""')
+_SPECIAL_CHARACTER = re.compile(r'[;()"\\]')
+_TO_ASCII_PUNCTUATION = str.maketrans("\uff08\uff09\uff1b\u201c\u201d\uff02", '();"""')
 """Replaces full-width and typographic characters, which Chinese input methods and word processors insert."""
 
 
 class Entry(NamedTuple):
-    """The words of an entry. An `indented` entry has the same owner name as the previous one.
-
-    Quoted words keep their quotes. `alpn="h2"` is a single word. `last_line` is the text of its last line.
-    """
+    """One record or directive of a zone file."""
 
     line: int
+    """The number of its first line."""
     indented: bool
+    """An indented entry has the same owner name as the previous entry."""
     words: list[str]
+    """Quoted words keep their quotes. `alpn="h2"` is a single word."""
     last_line: str
+    """The text of its last line."""
 
 
 class LexerError(ValueError):
@@ -46,7 +54,7 @@ class LexerError(ValueError):
 
 
 def not_closed(character: str) -> Reason:
-    """What is wrong with a text that ends after a quote or a backslash."""
+    """The reason for a text that ends inside quotes, or with a backslash. `character` is that quote or backslash."""
     return Reason("quote_not_closed" if character == '"' else "nothing_escaped")
 
 
@@ -54,27 +62,28 @@ def read_entries(text: str) -> Iterator[Entry]:
     """All entries except empty ones; raises LexerError."""
     first_line = 0
     words: list[str] = []
-    depth = 0
+    open_parentheses = 0
     indented = False
     for number, line in enumerate(text.split("\n"), start=1):
-        if not depth:
+        if not open_parentheses:
             first_line = number
             words = []
             indented = line[:1].isspace()
-        if not depth and not _SPECIAL.search(line) and line.isascii():
-            words = line.split()
+        if not open_parentheses and not _SPECIAL_CHARACTER.search(line) and line.isascii():
+            words = line.split()  # fast path
         else:
-            depth = _read_line(line, number, words, depth)
-        if words and not depth:
+            open_parentheses = _read_line(line, number, words, open_parentheses)
+        if words and not open_parentheses:
             yield Entry(first_line, indented, words, line)
-    if depth:
+    if open_parentheses:
         raise LexerError(first_line, Reason("record_not_closed"))
 
 
 def split_words(text: str) -> list[str]:
     """The words of a single line; raises LexerError."""
     words: list[str] = []
-    if _read_line(text, 1, words, 0):
+    open_parentheses = _read_line(text, number=1, words=words, depth=0)
+    if open_parentheses:
         raise LexerError(1, Reason("parenthesis_not_closed"))
     return words
 
@@ -85,9 +94,10 @@ def comment_in(line: str) -> str:
 
 
 def _read_line(line: str, number: int, words: list[str], depth: int) -> int:
-    """Adds the words of one line, and returns how many parentheses are open at its end."""
+    """Appends the words of the line with this `number` to `words`. `depth` is how many parentheses are open at the
+    start of the line. Returns how many are open at its end."""
     if not line.isascii() and '"' not in line:
-        line = line.translate(_TYPED)
+        line = line.translate(_TO_ASCII_PUNCTUATION)
     for token in _TOKEN.finditer(line):
         match token.lastgroup:
             case "quoted" | "word":
@@ -104,9 +114,9 @@ def _read_line(line: str, number: int, words: list[str], depth: int) -> int:
 _ESCAPE = re.compile(r"\\(?:(\d{3})|.)", re.DOTALL)
 _OCTAL = re.compile("[0-3][0-7]{2}")
 _OCTAL_IN_NAMES = re.compile("04[01345]|05[0-7]|07[2-7]|100")
-"""The octal codes of special characters. Read as decimal, as is usual in zone files, they would be characters that are
-never escaped in a name, such as digits."""
-_BEFORE_IN_WORD = re.compile(r'[^\s"]*\Z')
+"""The octal codes of punctuation, such as 052 for *. Read as decimal, as is usual in zone files, these codes would be
+characters that nobody escapes in a name, such as digits. So they show that the file uses octal escapes."""
+_START_OF_WORD = re.compile(r'[^\s"]*\Z')
 _REST_OF_WORD = re.compile(r'[^\s"]*')
 
 _APEX_LABEL = re.compile(r"(?<!\\)\.@(?:\.?$|(?=\.))|^@\.(?=.)")
@@ -121,22 +131,24 @@ class OctalEscape(NamedTuple):
 
 
 def to_decimal_escapes(text: str) -> tuple[str, OctalEscape | None]:
-    """Converts octal escapes, which Route 53 writes, to decimal ones. Other files stay as they are."""
+    """Converts octal escapes, which Route 53 writes, to decimal ones. Returns the text and the first escape that must
+    be octal. A file without such an escape is returned unchanged, with None."""
     if "\\" not in text:
         return text, None
     numeric_escapes = [escape for escape in _ESCAPE.finditer(text) if escape[1]]
     if not all(_OCTAL.fullmatch(escape[1]) for escape in numeric_escapes):
         return text, None
-    first = next((escape for escape in numeric_escapes if _is_octal(escape, text)), None)
-    if first is None:
+    first_octal = next((escape for escape in numeric_escapes if _must_be_octal(escape, text)), None)
+    if first_octal is None:
         return text, None
-    line = text.count("\n", 0, first.start()) + 1
-    octal = OctalEscape(line, _readable(_word_at(text, first.start())))
+    line = text.count("\n", 0, first_octal.start()) + 1
+    octal = OctalEscape(line, _decode_octal(_word_at(text, first_octal.start())))
     return _ESCAPE.sub(_to_decimal, text), octal
 
 
 def _word_at(text: str, position: int) -> str:
-    prefix = _BEFORE_IN_WORD.search(text, max(0, position - 255), position)
+    earliest_start = max(0, position - 255)  # a name has at most 255 bytes
+    prefix = _START_OF_WORD.search(text, earliest_start, position)
     start = prefix.start() if prefix else position
     word = _REST_OF_WORD.match(text, start)
     return word[0] if word else ""
@@ -156,19 +168,21 @@ def without_apex_labels(data: str) -> str:
     return _TOKEN.sub(replace, data) if "@" in data else data
 
 
-def _is_octal(escape: re.Match[str], text: str) -> bool:
+def _must_be_octal(escape: re.Match[str], text: str) -> bool:
+    """Whether a numeric escape cannot be meant as decimal: it is above 255, or it is punctuation in an owner name."""
     if int(escape[1]) > 255:
         return True
-    before = text[text.rfind("\n", 0, escape.start()) + 1 : escape.start()]
-    return bool(_OCTAL_IN_NAMES.fullmatch(escape[1])) and not re.search(r'[\s";]', before)
+    line_start = text.rfind("\n", 0, escape.start()) + 1
+    text_before = text[line_start : escape.start()]
+    return bool(_OCTAL_IN_NAMES.fullmatch(escape[1])) and not re.search(r'[\s";]', text_before)
 
 
 def _to_decimal(escape: re.Match[str]) -> str:
     return f"\\{int(escape[1], 8):03}" if escape[1] else escape[0]
 
 
-def _readable(word: str) -> str:
-    """The characters of a word with octal escapes."""
+def _decode_octal(word: str) -> str:
+    """Decodes the octal escapes in a word, as UTF-8 if possible."""
     data = _ESCAPE.sub(lambda escape: chr(int(escape[1], 8)) if escape[1] else escape[0], word)
     try:
         return data.encode("latin-1").decode()
@@ -177,12 +191,16 @@ def _readable(word: str) -> str:
 
 
 _RANGE = re.compile(r"(\d{1,10})-(\d{1,10})(?:/(\d{1,10}))?")
+"""start-stop/step"""
 _PLACEHOLDER = re.compile(r"\\.|\$\$|\$(\{[^}]*\}?)?")
+"""An escaped character, `$$`, or a `$` with an optional modifier."""
 _MODIFIER = re.compile(r"\{([-+]?\d{1,10})(?:,(\d{1,3})(?:,([doxXnN]))?)?\}")
+"""{offset,width,base}"""
 
 
 def record_counts(text: str) -> Iterator[tuple[int, int]]:
-    """The line of each entry with the number of its records, without parsing them. Errors are left to the reader."""
+    """For each entry, its line number and how many records it stands for. The records are not parsed, and errors are
+    ignored, because the reader reports them."""
     with suppress(LexerError):
         for entry in read_entries(text):
             if entry.indented or not entry.words[0].startswith("$"):
@@ -205,13 +223,14 @@ def _generated_numbers(words: Sequence[str]) -> range:
 
 
 def generated_words(words: Sequence[str]) -> Iterator[list[str]]:
-    """The words of each record; `words` are those after $GENERATE. Raises ValueError for invalid syntax."""
+    """The words of each record that a $GENERATE directive stands for. `words` are the directive's arguments. Raises
+    ValueError for invalid syntax."""
     numbers = _generated_numbers(words)
-    name, *middle, data = words[1:]
+    name, *ttl_class_and_type, data = words[1:]
     if data.startswith('"'):
         data = data[1:-1].replace('\\"', '"')  # escaped quotes belong to the record
     for number in numbers:
-        yield [_expand(name, number), *middle, *split_words(_expand(data, number))]
+        yield [_expand(name, number), *ttl_class_and_type, *split_words(_expand(data, number))]
 
 
 def _expand(text: str, number: int) -> str:

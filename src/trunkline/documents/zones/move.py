@@ -1,5 +1,5 @@
-"""The move of a signed zone from or to another provider. Meanwhile both sign the zone, each with its own keys, and both
-publish the keys of both (RFC 8901 section 2.1.2, RFC 6781 section 4.3.5)."""
+"""The move of a signed zone from or to another provider. During the move, each provider signs the zone with its own
+keys, and publishes the other's public keys too (RFC 8901 section 2.1.2, RFC 6781 section 4.3.5)."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from trunkline.documents.zones.public_key import PublicKey
 from trunkline.reasons.reason import Reason
 
 MAX_KEYS = 16
-"""Keys of the other provider. Few providers have more than four, even while they replace keys."""
+"""The maximum number of the other provider's keys. Few providers have more than four, even during a key roll."""
 
 MAX_NAMESERVERS = 16
 
@@ -40,16 +40,19 @@ class Move(Part):
     @field_validator("nameservers", mode="before")
     @classmethod
     def _from_text(cls, value: Any) -> Any:
-        return [name for item in items_of(value) for name in item.split()] if isinstance(value, str) else value
+        if not isinstance(value, str):
+            return value
+        return [name for item in items_of(value) for name in item.split()]
 
     @field_validator("keys", mode="before")
     @classmethod
     def _from_pasted(cls, value: Any) -> Any:
-        """Keeps only the data of each record, so that the same keys are the same configuration in any notation."""
+        """Keeps only the data of each pasted record, so that the notation of a key does not matter."""
         texts = _pasted_texts(value)
         if texts is None:
             return value
-        keys = dict.fromkeys(pasted.key for text in texts[: MAX_KEYS + 1] for pasted in read_keys(text))
+        texts_to_read = texts[: MAX_KEYS + 1]  # bounds the work for a list that is too long anyway
+        keys = dict.fromkeys(pasted.key for text in texts_to_read for pasted in read_keys(text))
         if len(texts) > MAX_KEYS or len(keys) > MAX_KEYS:
             raise ValueError(Reason("too_many_keys", limit=MAX_KEYS))
         return tuple(key.text for key in keys)
@@ -60,22 +63,22 @@ class Move(Part):
         return tuple(pasted.key for text in self.keys for pasted in read_keys(text))
 
 
-def require_keys_of(zone: str, written_move: Any) -> None:
-    """Raises ValueError if a record in the keys of a move, as the user has written it, names another zone."""
-    for owner in _owners(written_move):
+def require_keys_of(zone: str, raw_move: Any) -> None:
+    """Raises ValueError if a pasted key record belongs to another zone. `raw_move` is the field before validation."""
+    for owner in _owners(raw_move):
         if owner not in ("", zone):
             raise ValueError(Reason("key_of_other_zone", owner=owner, zone=zone))
 
 
-def _owners(written_move: Any) -> Iterator[str]:
-    texts = _pasted_texts(written_move.get("keys")) if isinstance(written_move, dict) else None
+def _owners(raw_move: Any) -> Iterator[str]:
+    texts = _pasted_texts(raw_move.get("keys")) if isinstance(raw_move, dict) else None
     for text in (texts or [])[:MAX_KEYS]:
-        with suppress(ValueError):  # it is reported for the field `keys`
+        with suppress(ValueError):  # the validator of `keys` reports invalid text
             yield from (pasted.owner for pasted in read_keys(text))
 
 
 def _pasted_texts(value: Any) -> list[str] | None:
-    """One text or several as a list, without empty ones; None for other values."""
+    """The non-empty texts in a value that is a string or a list of strings; None for any other value."""
     texts = [value] if isinstance(value, str) else value
     if isinstance(texts, list | tuple) and all(isinstance(text, str) for text in texts):
         return [text for text in texts if text.strip()]
@@ -85,7 +88,7 @@ def _pasted_texts(value: Any) -> list[str] | None:
 class MoveProgress(Part):
     """What the checks of a move have seen so far. Times are in seconds since the epoch, and TTLs in seconds.
 
-    TTLs are the longest that were seen, because caches keep an earlier TTL after it is lowered.
+    Each TTL is the longest that was seen: after a TTL is lowered, caches still hold records with the old one.
     """
 
     began: float = Field(description="when the move was configured")
@@ -99,12 +102,13 @@ class MoveProgress(Part):
     ns_ttl: int = Field(0, description="of the NS records at the parent and at the provider that the zone leaves")
 
     def is_drained(self, now: float) -> bool:
-        """Whether no cache needs the provider that the zone leaves any more."""
+        """Whether all answers of the provider that the zone leaves have expired from caches."""
         return self.drained is not None and self.drained <= now
 
 
 def progress_of(move: Move, stored: MoveProgress | None, now: float) -> MoveProgress:
-    """The progress of a move that may just have begun or turned back. The way back needs no new exchange of keys."""
+    """The progress of a move: new if none is `stored`, and partly reset if the direction was reversed. The exchange of
+    keys stays valid for the reverse direction."""
     if stored is None:
         return MoveProgress(began=now, direction=move.direction)
     if stored.direction == move.direction:

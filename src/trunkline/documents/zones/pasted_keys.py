@@ -18,7 +18,7 @@ from trunkline.documents.zones.public_key import PROTOCOL, ZONE_KEY, PublicKey
 from trunkline.reasons.reason import Reason
 
 MAX_TEXT_LENGTH = 65_536
-"""Characters of one pasted text."""
+"""The maximum number of characters in one pasted text."""
 
 _KEY_LENGTHS = {
     Algorithm.ECDSAP256SHA256: 64,
@@ -35,8 +35,9 @@ _RSA_MODULUS_LENGTHS = range(64, 513)
 _ALGORITHMS = {
     text: algorithm for algorithm in (*_RSA, *_KEY_LENGTHS) for text in (algorithm.name, str(algorithm.value))
 }
+"""The supported algorithms, by name and by number as text."""
 
-_PRIVATE = re.compile(r"PRIVATE KEY|Private-key-format|PrivateKey:|PrivateExponent:", re.IGNORECASE)
+_PRIVATE_KEY_MARKER = re.compile(r"PRIVATE KEY|Private-key-format|PrivateKey:|PrivateExponent:", re.IGNORECASE)
 _COMMENT = re.compile(r";.*")
 _PARENTHESES = re.compile(r"\(([^()]*)\)")
 _BASE64_LINE = re.compile(r"[A-Za-z0-9+/=\s]+")
@@ -46,12 +47,14 @@ _SIGNATURE_DATA = re.compile(r"\w+ \d+ \d+ \d{14} \d{14} ")
 """The data of an RRSIG record after the type that it covers, as in the output of `dig +short +dnssec`."""
 
 _KEY_DATA = re.compile(r"(\d{1,5}) (\d{1,3}) (\w{1,20}) (.+)", re.ASCII)
+"""Flags, protocol, algorithm, and the key in Base64."""
 _DIGEST = re.compile(r"[0-9a-f]{40}|[0-9a-f]{64}|[0-9a-f]{96}", re.IGNORECASE)
+"""The digest in a DS record: SHA-1, SHA-256 or SHA-384 in hexadecimal."""
 _TTL_OR_CLASS = re.compile(r"IN|\d+|(\d+[smhdw])+", re.IGNORECASE)
 
 
 class PastedKey(NamedTuple):
-    """`owner` is the name of the zone that the record names; empty if it names none."""
+    """A key from pasted text. `owner` is the owner name of its record, or empty if the text has no owner name."""
 
     owner: str
     key: PublicKey
@@ -61,11 +64,11 @@ def read_keys(text: str) -> list[PastedKey]:
     """The keys in a text. Comments and signatures are skipped. Raises ValueError with the reason."""
     if len(text) > MAX_TEXT_LENGTH:
         raise ValueError(Reason("value_too_long", count=len(text), limit=MAX_TEXT_LENGTH))
-    if _PRIVATE.search(text):
+    if _PRIVATE_KEY_MARKER.search(text):
         raise ValueError(Reason("private_key_pasted"))
     pasted = []
     for record in _records(text):
-        head, type_, data = _fields(record)
+        head, type_, data = _split_at_type(record)
         if type_ in ("DS", "CDS"):
             raise ValueError(Reason("ds_pasted"))
         if type_ != "RRSIG" and not _SIGNATURE_DATA.match(data):
@@ -77,9 +80,10 @@ def read_keys(text: str) -> list[PastedKey]:
 
 
 def _records(text: str) -> Iterator[str]:
-    """Each record as one line. A line of only Base64 continues the previous one, as in text that a mail has wrapped."""
+    """Yields each record as one line. A line with only Base64 continues the previous record, because e-mail programs
+    wrap long lines."""
     without_comments = _COMMENT.sub("", text)
-    joined = _PARENTHESES.sub(lambda inside: " ".join(["", *inside[1].split(), ""]), without_comments)
+    joined = _PARENTHESES.sub(lambda inside: f" {' '.join(inside[1].split())} ", without_comments)
     words: list[str] = []
     for line in filter(str.strip, joined.splitlines()):
         is_continued = _BASE64_LINE.fullmatch(line) and not _DATA_START.match(line) and not _TYPE.search(line)
@@ -91,8 +95,8 @@ def _records(text: str) -> Iterator[str]:
         yield " ".join(words)
 
 
-def _fields(record: str) -> tuple[str, str, str]:
-    """What stands before the type, the type, and the data. The first two may be empty."""
+def _split_at_type(record: str) -> tuple[str, str, str]:
+    """Splits a record into the text before its type, the type, and the data. A record without a type is all data."""
     type_ = _TYPE.search(record)
     if type_ is None:
         return "", "", record
@@ -119,8 +123,8 @@ def _read_key(data: str) -> PublicKey:
         raise ValueError(Reason("not_a_zone_key", flags=flags, protocol=protocol))
     algorithm = _ALGORITHMS.get(fields[3].upper())
     if algorithm is None:
-        known = tuple(str(algorithm.value) for algorithm in (*_RSA, *_KEY_LENGTHS))
-        raise ValueError(Reason("key_algorithm_unknown", algorithm=fields[3], known=known))
+        supported = tuple(str(algorithm.value) for algorithm in (*_RSA, *_KEY_LENGTHS))
+        raise ValueError(Reason("key_algorithm_unknown", algorithm=fields[3], known=supported))
     try:
         key = b64decode(encoded, validate=True)
     except (binascii.Error, ValueError):
@@ -131,7 +135,11 @@ def _read_key(data: str) -> PublicKey:
 
 
 def _is_complete(key: bytes, algorithm: Algorithm) -> bool:
-    """Whether the key has a length that its algorithm permits. An RSA key begins with the length of its exponent."""
+    """Whether the key has a length that its algorithm permits."""
     if algorithm in _KEY_LENGTHS:
         return len(key) == _KEY_LENGTHS[algorithm]
-    return bool(key) and len(key) - 1 - key[0] in _RSA_MODULUS_LENGTHS
+    if not key:
+        return False
+    exponent_length = key[0]  # an RSA key consists of this byte, the exponent and the modulus
+    modulus_length = len(key) - 1 - exponent_length
+    return modulus_length in _RSA_MODULUS_LENGTHS

@@ -14,6 +14,7 @@ ENTRY_POINT = 1
 """The flag of keys that are meant to have a DS record."""
 
 PROTOCOL = 3
+"""The fixed value of the protocol field in a DNSKEY record."""
 
 SHA256 = 2
 """The digest type of the DS records that are shown (RFC 4509)."""
@@ -30,7 +31,7 @@ _DS_HEAD = struct.Struct("!HBB")
 
 @dataclass(frozen=True, slots=True, order=True)
 class PublicKey:
-    """`data` is the data of a DNSKEY record in wire format."""
+    """A public key. `data` is the data of its DNSKEY record in wire format."""
 
     data: bytes
 
@@ -60,7 +61,8 @@ class PublicKey:
         return (total + (total >> 16)) & 0xFFFF
 
     def ds(self, origin: bytes, digest_type: int = SHA256) -> bytes | None:
-        """The data of its DS record for a zone with this name in wire format; None for an unknown digest type."""
+        """The data of the key's DS record; None for an unknown digest type. `origin` is the zone's name in wire
+        format."""
         if digest_type not in DIGESTS:
             return None
         digest = hashlib.new(DIGESTS[digest_type], origin + self.data, usedforsecurity=False).digest()

@@ -19,15 +19,17 @@ from trunkline.documents.zones.lexer import not_closed, without_apex_labels
 from trunkline.reasons.reason import Reason, reason_of
 
 MAX_STRING_LENGTH = 255
-"""Bytes of one string of a TXT record (RFC 1035 section 3.3)."""
+"""The maximum number of bytes in one string of a TXT record (RFC 1035 section 3.3)."""
 
 MALFORMED = dns.exception.SyntaxError.__doc__
+"""The generic message that dnspython gives a syntax error without details."""
 
 _PART = re.compile(r'"((?:[^"\\]|\\.)*)"|((?:[^"\\]|\\.)+)|(.)', re.DOTALL)
+"""Matches a quoted string, or unquoted text, or else a quote or backslash that is left open."""
 _ESCAPE = re.compile(rb"\\([0-9]{3}|.)", re.DOTALL)
 _ESCAPED_TEXT = re.compile(r"((?:\\(?:12[89]|1[3-9]\d|2\d\d))+)|\\.")
-"""Matches escaped bytes that are not ASCII. It also matches other escapes, to skip an escaped backslash before
-digits."""
+"""Matches a run of escaped non-ASCII bytes in group 1. It also matches any other escape, so that digits after an
+escaped backslash are not mistaken for an escaped byte."""
 
 
 EXAMPLES = {
@@ -45,7 +47,7 @@ EXAMPLES = {
 
 
 class UnquotedSemicolon(ValueError):
-    """The text after a semicolon would be read as a comment."""
+    """The data has a semicolon outside quotes, so the text after it would be lost as a comment."""
 
 
 class MultipleLines(ValueError):
@@ -63,8 +65,8 @@ def read_record_data(type_: RdataType, text: str, origin: dns.name.Name) -> dns.
     Unquoted text is one string, so `v=spf1 mx -all` needs no quotes. Quoted strings stay separate.
     Raises UnquotedSemicolon, MultipleLines, or ValueError and dnspython's errors for invalid data.
     """
-    if is_text_type(type_) and not text.startswith("\\#"):
-        return text_record(type_, _typed_strings(text))
+    if is_text_type(type_) and not text.startswith("\\#"):  # \# begins the generic notation of RFC 3597
+        return text_record(type_, _strings_in(text))
     tokens = dns.tokenizer.Tokenizer(without_apex_labels(text))
     rdata = dns.rdata.from_text(dns.rdataclass.IN, type_, tokens, origin=origin, relativize=False)
     if rdata.rdcomment is not None:
@@ -76,7 +78,7 @@ def read_record_data(type_: RdataType, text: str, origin: dns.name.Name) -> dns.
 
 def text_record(type_: RdataType, strings: Iterable[str]) -> dns.rdata.Rdata:
     """A record of these strings, which may contain escapes. Strings above 255 bytes are split."""
-    pieces = [piece for string in strings for piece in _split(_unescape(string))]
+    pieces = [piece for string in strings for piece in _split_long_string(_unescape(string))]
     if not pieces:
         raise ValueError(Reason("record_empty"))
     return _class_of(type_)(dns.rdataclass.IN, type_, pieces)  # type: ignore[call-arg]
@@ -97,17 +99,17 @@ def invalid_data(type_: RdataType, text: str, error: Exception) -> Reason:
 
 
 def short_data(text: str) -> str:
-    """The data for an error message."""
+    """The data of a record in quotes, shortened for an error message."""
     return repr(text if len(text) <= 60 else f"{text[:57]}...")
 
 
 def data_text(rdata: dns.rdata.Rdata) -> str:
-    """The data as in a zone file, but with the characters of UTF-8 text, which dnspython writes as escaped bytes."""
+    """The data as in a zone file. UTF-8 text is shown as characters, where dnspython would write escaped bytes."""
     text = rdata.to_text()
-    return _ESCAPED_TEXT.sub(_readable, text) if "\\" in text and isinstance(rdata, TXTBase) else text
+    return _ESCAPED_TEXT.sub(_decode_escapes, text) if "\\" in text and isinstance(rdata, TXTBase) else text
 
 
-def _readable(escapes: re.Match[str]) -> str:
+def _decode_escapes(escapes: re.Match[str]) -> str:
     """The characters of escaped bytes. Invisible characters and invalid UTF-8 stay escaped."""
     if not escapes[1]:
         return escapes[0]
@@ -121,7 +123,7 @@ def _escape(character: str) -> str:
 
 
 def comparable_data(rdata: dns.rdata.Rdata) -> dns.rdata.Rdata | bytes:
-    """Data for comparison: it does not matter how a long text is split into strings."""
+    """A form of the data for comparisons, in which it does not matter how a long text is split into strings."""
     return b"".join(rdata.strings) if isinstance(rdata, TXTBase) else rdata
 
 
@@ -130,9 +132,10 @@ def _class_of(type_: RdataType) -> type[dns.rdata.Rdata]:
     return rdata_class
 
 
-def _typed_strings(text: str) -> Iterator[str]:
-    """Quoted strings unchanged, and unquoted text without surrounding spaces."""
-    quoted_before = False
+def _strings_in(text: str) -> Iterator[str]:
+    """The strings in the data of a TXT record: each quoted string, and each stretch of unquoted text without the spaces
+    around it."""
+    has_seen_quoted_string = False
     for quoted, plain, broken in _PART.findall(text):
         if broken:
             raise ValueError(not_closed(broken))
@@ -140,12 +143,12 @@ def _typed_strings(text: str) -> Iterator[str]:
         if "\n" in words or "\n" in quoted:
             raise MultipleLines
         if not plain:
-            quoted_before = True
+            has_seen_quoted_string = True
             yield quoted
             continue
-        if quoted_before and words.startswith(";"):
+        if has_seen_quoted_string and words.startswith(";"):
             raise UnquotedSemicolon
-        is_grouping = words in ("(", ")") and '"' in text  # as in a zone file
+        is_grouping = words in ("(", ")") and '"' in text  # parentheses around quoted strings, as in a zone file
         if words and not is_grouping:
             yield words
 
@@ -165,7 +168,7 @@ def _unescaped_byte(escape: re.Match[bytes]) -> bytes:
     return bytes([int(code)])
 
 
-def _split(string: bytes) -> Iterator[bytes]:
+def _split_long_string(string: bytes) -> Iterator[bytes]:
     yield string[:MAX_STRING_LENGTH]
     for start in range(MAX_STRING_LENGTH, len(string), MAX_STRING_LENGTH):
         yield string[start : start + MAX_STRING_LENGTH]

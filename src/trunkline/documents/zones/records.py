@@ -27,8 +27,8 @@ T = TypeVar("T")
 
 
 def cached_per_object(method: Callable[[Any], T]) -> cached_property[T]:
-    """A cached property without a lock. Python 3.11 has one lock for all objects, so every zone would wait while a
-    large one is parsed."""
+    """A cached property without a lock. In Python 3.11, a `cached_property` has one lock for all objects of the class,
+    so all other zones would wait while a large zone is parsed."""
     descriptor = cached_property(method)
     vars(descriptor)["lock"] = nullcontext()
     return descriptor
@@ -49,7 +49,7 @@ class RecordSetText(Protocol):
 
 @dataclass(frozen=True, slots=True)
 class ParsedRecordSet:
-    """A parsed record set. `field` is its path in the document, and `source` what it was parsed from."""
+    """A parsed record set. `field` is its path in the document, and `source` is the text that it was parsed from."""
 
     ttl: int
     rdatas: tuple[dns.rdata.Rdata, ...]
@@ -61,18 +61,18 @@ NamedSets = Mapping[dns.name.Name, Mapping[RdataType, ParsedRecordSet]]
 """Record sets by absolute name and type."""
 
 DYNAMIC = "dynamic_records"
-"""The field of all sets from dynamic updates. Their positions change with each update."""
+"""The `field` of every set from dynamic updates. It has no index, because the indexes change with each update."""
 
 MANY_NAMES = 10_000
-"""In larger zones, names are only compared in parsed form: their texts would take long to write."""
+"""Zones with more names than this get no set of their names as text, because building that set would be slow."""
 
 
 @dataclass(frozen=True)
 class Contents:
     """The parsed record sets of a zone by absolute name and type, and the problems found in them.
 
-    `parts` are the static and the dynamic contents, if these contents were joined from them. Results for the static
-    records can then be reused after each dynamic update.
+    If these contents were merged from static and dynamic contents, `parts` holds those two. Cached results for the
+    static records can then be reused after each dynamic update.
     """
 
     origin: dns.name.Name
@@ -93,8 +93,8 @@ class Contents:
 
     @cached_per_object
     def existing(self) -> Mapping[dns.name.Name, dns.name.Name]:
-        """All names with records and their parents, which exist too (RFC 4592 section 2.2.2). The value is a name with
-        records at or below the key."""
+        """The names that exist: those with records, and their ancestors (RFC 4592 section 2.2.2). Each is mapped to a
+        name with records that makes it exist, which is the name itself or a name below it."""
         existing = {self.origin: self.origin}
         existing.update({name: name for name in self.sets})
         for name in self.sets:
@@ -143,10 +143,10 @@ class Contents:
         return any(name.is_wild() for name in self.sets)
 
     def has_none_at(self, name: str) -> bool:
-        """Whether there are no records at a normalized name below the origin, nor at its parents below the origin.
+        """Whether it is certain that there are no records at a normalized name, nor at its ancestors below the origin.
 
-        This needs no parsed name, and is true for most access domains. Where no fast answer is possible it is False:
-        for names with escapes, and in large zones.
+        This is a fast path that needs no parsed name, and is true for most access domains. False does not mean that
+        there are records: it is also returned for the origin, for names with escapes, and in large zones.
         """
         if "\\" in name or len(self.sets) > MANY_NAMES:
             return False
@@ -161,9 +161,9 @@ class Contents:
 
     def delegation_above(self, name: dns.name.Name) -> dns.name.Name | None:
         """The topmost delegation at or above `name`; None if the zone itself is authoritative for it."""
-        labels = len(name.labels) - len(self.origin.labels)
-        for depth in range(labels - 1, -1, -1):
-            candidate = dns.name.Name(name.labels[depth:])
+        labels_below_origin = len(name.labels) - len(self.origin.labels)
+        for first_label in reversed(range(labels_below_origin)):  # from the origin's child down to the name
+            candidate = dns.name.Name(name.labels[first_label:])
             if self.has(candidate, RdataType.NS):
                 return candidate
         return None
@@ -181,7 +181,7 @@ DNSSEC_TYPES = (
 """Types that a server adds when it signs a zone."""
 
 MAX_SET_SIZE = 65_000
-"""Bytes of all records of a set. A message has at most 65,535, including the question and EDNS."""
+"""The maximum size in bytes of a record set. A message has at most 65,535 bytes, including the question and EDNS."""
 
 RECORD_OVERHEAD = 12
 """Bytes of a record without its data, with a compressed name (RFC 1035 section 4.1.3)."""
@@ -190,29 +190,31 @@ ALLOWED_WITH_CNAME = frozenset({RdataType.CNAME, RdataType.RRSIG, RdataType.NSEC
 """Types allowed at a name with a CNAME (RFC 2181 section 10.1, RFC 4034 section 2.5)."""
 
 
-def read_records(origin: str, ttl: int, written: Sequence[RecordSetText], known: Contents | None = None) -> Contents:
-    """Parses all sets. Invalid ones are not in `sets`, but reported in `problems`.
+def read_records(
+    origin: str, ttl: int, raw_sets: Sequence[RecordSetText], previous: Contents | None = None
+) -> Contents:
+    """Parses the record sets of a zone. Invalid sets are left out of the result's `sets`, and reported in `problems`.
 
-    `known` are the contents of a zone with the same name and TTL. Sets that are also in `known` are not parsed again.
+    `previous` are the contents of an earlier version with the same name and TTL. Its sets are not parsed again.
     """
     zone = dns.name.from_text(origin)
-    sets, problems = _read_sets(zone, ttl, written, "records", known)
-    problems.extend(_problems_between(zone, sets))
+    sets, problems = _read_sets(zone, ttl, raw_sets, "records", previous)
+    problems.extend(_whole_zone_problems(zone, sets))
     return Contents(zone, sets, tuple(problems))
 
 
 def read_dynamic_records(
-    origin: str, ttl: int, written: Sequence[RecordSetText], known: Contents | None = None
+    origin: str, ttl: int, raw_sets: Sequence[RecordSetText], previous: Contents | None = None
 ) -> Contents:
     """Parses the sets from dynamic updates, as `read_records` does, but without the rules for a whole zone."""
     zone = dns.name.from_text(origin)
-    sets, problems = _read_sets(zone, ttl, written, DYNAMIC, known)
+    sets, problems = _read_sets(zone, ttl, raw_sets, DYNAMIC, previous)
     return Contents(zone, sets, tuple(problems))
 
 
-def read_dynamic_set(contents: Contents, ttl: int, written: RecordSetText) -> ParsedRecordSet:
+def read_dynamic_set(contents: Contents, ttl: int, raw_set: RecordSetText) -> ParsedRecordSet:
     """Parses one set from a dynamic update. Raises InvalidRecord."""
-    _, _, record_set = _read_set(contents.origin, ttl, written, DYNAMIC, DYNAMIC)
+    _, _, record_set = _read_set(contents.origin, ttl, raw_set, field=DYNAMIC, set_field=DYNAMIC)
     return record_set
 
 
@@ -225,9 +227,10 @@ def with_dynamic_records(static: Contents, dynamic: Contents) -> Contents:
 def with_changed_names(
     before: Contents, static: Contents, dynamic: Contents, names: Collection[dns.name.Name]
 ) -> Contents:
-    """All records of a zone after the dynamic records of some names have changed. `before` has no problems."""
+    """All records of a zone after the dynamic records at `names` have changed. `before` must have no problems."""
     sets, problems = _with_names(before.sets, static, dynamic, names)
     contents = Contents(static.origin, sets, tuple(problems), parts=(static, dynamic))
+    # Fill the cached properties, which would otherwise read all records again.
     contents.__dict__["types"] = before.types.union(*(sets.get(name, {}) for name in names))
     if not any(name.is_wild() for name in names):
         contents.__dict__["has_wildcards"] = before.has_wildcards
@@ -237,14 +240,16 @@ def with_changed_names(
 def _with_names(
     sets: NamedSets, static: Contents, dynamic: Contents, names: Iterable[dns.name.Name]
 ) -> tuple[NamedSets, list[FieldProblem]]:
-    """The sets with new entries for these names, and the problems that dynamic records cause at these names."""
+    """A copy of `sets` in which each of the `names` has its static and dynamic records merged. Also returns the
+    problems that the dynamic records cause at these names."""
     changed: dict[dns.name.Name, Mapping[RdataType, ParsedRecordSet]] = {}
     problems: list[FieldProblem] = []
     for name in names:
-        present = static.sets.get(name, {})
-        changed[name] = dict(present) | {
-            type_: _joined(present.get(type_), added) for type_, added in dynamic.sets.get(name, {}).items()
-        }
+        static_sets = static.sets.get(name, {})
+        merged_sets = dict(static_sets)
+        for type_, dynamic_set in dynamic.sets.get(name, {}).items():
+            merged_sets[type_] = _merge_sets(static_sets.get(type_), dynamic_set)
+        changed[name] = merged_sets
         for problem in _problems_at(static.origin, name, changed[name]):
             if problem not in static.problems:
                 remedy = Reason("delete_dynamic_records", name=to_text(name))
@@ -253,39 +258,39 @@ def _with_names(
     return with_changes(sets, put, changed.keys() - put.keys()), problems
 
 
-def _joined(present: ParsedRecordSet | None, added: ParsedRecordSet) -> ParsedRecordSet:
-    if present is None:
-        return added
-    rdatas = tuple(dict.fromkeys((*present.rdatas, *added.rdatas)))
-    return ParsedRecordSet(min(present.ttl, added.ttl), rdatas, present.field)
+def _merge_sets(static_set: ParsedRecordSet | None, dynamic_set: ParsedRecordSet) -> ParsedRecordSet:
+    if static_set is None:
+        return dynamic_set
+    rdatas = tuple(dict.fromkeys((*static_set.rdatas, *dynamic_set.rdatas)))
+    return ParsedRecordSet(min(static_set.ttl, dynamic_set.ttl), rdatas, static_set.field)
 
 
 def text_of(record_set: RecordSetText) -> Hashable:
-    """All fields of a record set. A tuple is compared and hashed much faster than the object."""
+    """The fields of a record set as a tuple, which is compared and hashed much faster than the object."""
     return record_set.name, record_set.type, record_set.ttl, record_set.data
 
 
 def _read_sets(
     zone: dns.name.Name,
     ttl: int,
-    written: Sequence[RecordSetText],
+    raw_sets: Sequence[RecordSetText],
     section: str,
-    known: Contents | None,
+    previous: Contents | None,
 ) -> tuple[dict[dns.name.Name, dict[RdataType, ParsedRecordSet]], list[FieldProblem]]:
-    """The valid sets in a field of a document, and the problems of the invalid ones."""
+    """Parses the sets in the document's field `section`. Returns the valid sets, and the problems of the others."""
     sets: dict[dns.name.Name, dict[RdataType, ParsedRecordSet]] = {}
     problems: list[FieldProblem] = []
-    parsed = {
+    already_parsed = {
         text_of(record_set.source): (name, type_, record_set)
-        for name, types in (known.sets.items() if known else ())
+        for name, types in (previous.sets.items() if previous else ())
         for type_, record_set in types.items()
         if record_set.source
     }
-    for index, item in enumerate(written):
+    for index, item in enumerate(raw_sets):
         field = f"{section}.{index}"
         set_field = DYNAMIC if section == DYNAMIC else field
         try:
-            name, type_, record_set = parsed.get(text_of(item)) or _read_set(zone, ttl, item, field, set_field)
+            name, type_, record_set = already_parsed.get(text_of(item)) or _read_set(zone, ttl, item, field, set_field)
             if record_set.source is not item or record_set.field != set_field:
                 record_set = ParsedRecordSet(record_set.ttl, record_set.rdatas, set_field, item)
         except InvalidRecord as error:
@@ -299,16 +304,16 @@ def _read_sets(
     return sets, problems
 
 
-def owner_name(written: str, zone: dns.name.Name) -> dns.name.Name:
-    """The name of a record set in a document, in lower case. As in zone files, @ in a longer name is the zone."""
-    return dns.name.from_text(without_apex_label(written), zone).canonicalize()
+def owner_name(raw_name: str, zone: dns.name.Name) -> dns.name.Name:
+    """The absolute name of a record set, in lower case. As in zone files, the label @ in a longer name is the apex."""
+    return dns.name.from_text(without_apex_label(raw_name), zone).canonicalize()
 
 
-def name_problem(zone: dns.name.Name, written: str, field: str) -> FieldProblem | None:
+def name_problem(zone: dns.name.Name, raw_name: str, field: str) -> FieldProblem | None:
     """What is wrong with a name that should be in this zone; None if it is valid."""
     try:
-        _read_name(zone, written, field)
-        _refuse_missing_dot(zone, written, field)
+        _read_name(zone, raw_name, field)
+        _refuse_missing_dot(zone, raw_name, field)
     except InvalidRecord as error:
         return error.problem
     return None
@@ -324,34 +329,37 @@ class InvalidRecord(Exception):
 def _read_set(
     zone: dns.name.Name, ttl: int, item: RecordSetText, field: str, set_field: str
 ) -> tuple[dns.name.Name, RdataType, ParsedRecordSet]:
-    """`field` is the path for problems, `set_field` the path that a valid set gets."""
+    """Parses one set. Problems are reported at the path `field`. The parsed set gets `set_field` as its path."""
     name = _read_name(zone, item.name, f"{field}.name")
     _refuse_missing_dot(zone, item.name, f"{field}.name")
     type_ = _read_type(item.type, f"{field}.type")
-    rdatas = dict(_read_rdata(zone, type_, text, f"{field}.data.{index}") for index, text in enumerate(item.data))
-    _refuse_too_large(rdatas.values(), name, type_, f"{field}.data")
-    return name, type_, ParsedRecordSet(ttl if item.ttl is None else item.ttl, tuple(rdatas), set_field, item)
+    size_by_rdata = dict(
+        _read_rdata(zone, type_, text, f"{field}.data.{index}") for index, text in enumerate(item.data)
+    )
+    _refuse_too_large(size_by_rdata.values(), name, type_, f"{field}.data")
+    set_ttl = ttl if item.ttl is None else item.ttl
+    return name, type_, ParsedRecordSet(set_ttl, tuple(size_by_rdata), set_field, item)
 
 
 def _refuse_too_large(sizes: Collection[int], name: dns.name.Name, type_: RdataType, field: str) -> None:
-    """A response contains a record set completely or not at all (RFC 2181 section 5)."""
+    """Refuses a set that fits in no message, because a response cannot contain part of a set (RFC 2181 section 5)."""
     size = sum(sizes) + RECORD_OVERHEAD * len(sizes)
     if size > MAX_SET_SIZE:
         reason = Reason("records_too_large", type=type_.name, name=to_text(name), size=size, limit=MAX_SET_SIZE)
         raise InvalidRecord(field, reason)
 
 
-def _read_name(zone: dns.name.Name, written: str, field: str) -> dns.name.Name:
+def _read_name(zone: dns.name.Name, raw_name: str, field: str) -> dns.name.Name:
     try:
-        refuse_typographic_quotes(written)
-        name = owner_name(written, zone)
+        refuse_typographic_quotes(raw_name)
+        name = owner_name(raw_name, zone)
     except (dns.exception.DNSException, UnicodeError) as error:
-        reason = Reason("not_a_domain_name", given=repr(written), cause=text(str(error)))
+        reason = Reason("not_a_domain_name", given=repr(raw_name), cause=text(str(error)))
         raise InvalidRecord(field, reason) from None
     except ValueError as error:
         raise InvalidRecord(field, reason_of(error)) from None
     if not name.is_subdomain(zone):
-        raise InvalidRecord(field, Reason("outside_zone", name=written, zone=to_text(zone)))
+        raise InvalidRecord(field, Reason("outside_zone", name=raw_name, zone=to_text(zone)))
     return name
 
 
@@ -362,13 +370,14 @@ def _read_type(text: str, field: str) -> RdataType:
         raise InvalidRecord(
             field, Reason("unknown_record_type", given=repr(text), remedy=Reason("as_in_zone_file"))
         ) from None
-    if type_ == RdataType.NONE or dns.rdatatype.is_metatype(type_):  # these occur in messages only
+    if type_ == RdataType.NONE or dns.rdatatype.is_metatype(type_):  # such as OPT and ANY, which no zone can have
         raise InvalidRecord(field, Reason("no_type_of_records", given=text))
     return type_
 
 
 def _read_rdata(zone: dns.name.Name, type_: RdataType, text: str, field: str) -> tuple[dns.rdata.Rdata, int]:
-    """The data and their size in wire format. Data that have no wire format are invalid as well."""
+    """Parses the data of one record, and returns it with its size in wire format. Raises InvalidRecord, also if the
+    data cannot be converted to wire format."""
     try:
         rdata = record_data.read_record_data(type_, text, zone)
         size = len(rdata.to_wire() or b"")
@@ -396,7 +405,7 @@ ENDS_WITH_NAME = frozenset(
 """Types whose data end with a domain name."""
 
 
-def _problems_between(
+def _whole_zone_problems(
     zone: dns.name.Name, sets: Mapping[dns.name.Name, Mapping[RdataType, ParsedRecordSet]]
 ) -> FieldProblems:
     if RdataType.NS not in sets.get(zone, {}):
@@ -407,12 +416,12 @@ def _problems_between(
 
 def _problems_at(zone: dns.name.Name, name: dns.name.Name, types: Mapping[RdataType, ParsedRecordSet]) -> FieldProblems:
     if cname := types.get(RdataType.CNAME):
-        others = tuple(sorted(type_.name for type_ in types if type_ not in ALLOWED_WITH_CNAME))
-        if others and name == zone:
+        other_types = tuple(sorted(type_.name for type_ in types if type_ not in ALLOWED_WITH_CNAME))
+        if other_types and name == zone:
             target = to_text(cname.rdatas[0].target)  # type: ignore[attr-defined]
             yield FieldProblem(cname.field, Reason("apex_is_cname", name=to_text(name), target=target))
-        elif others:
-            yield FieldProblem(cname.field, Reason("cname_with_others", name=to_text(name), types=others))
+        elif other_types:
+            yield FieldProblem(cname.field, Reason("cname_with_others", name=to_text(name), types=other_types))
         if len(cname.rdatas) > 1:
             reason = Reason("several_cnames", name=to_text(name), count=len(cname.rdatas))
             yield FieldProblem(f"{cname.field}.data", reason)

@@ -1,4 +1,4 @@
-"""Rules between an access domain and its zone."""
+"""Checks that an access domain fits its zone, and that CNAME and ALIAS targets form no loops."""
 
 from __future__ import annotations
 
@@ -22,7 +22,8 @@ Targets = Sequence[tuple[str, str]]
 CnameCycles = Mapping[str, Cycles]
 """The loops of CNAME records, for queries of type A and of type AAAA."""
 
-_NOT_TOGETHER: Mapping[str, tuple[str, ...]] = {"A": ("CNAME",), "AAAA": ("CNAME",), "CNAME": ("A", "AAAA")}
+_CONFLICTING_TYPES: Mapping[str, tuple[str, ...]] = {"A": ("CNAME",), "AAAA": ("CNAME",), "CNAME": ("A", "AAAA")}
+"""For each type of access domain, the types that other access domains with the same name may not have."""
 
 
 def cname_cycles(config: Config) -> CnameCycles:
@@ -33,39 +34,43 @@ def cname_cycles(config: Config) -> CnameCycles:
 def check_zone_rules(domain: AccessDomain, config: Config, targets: Targets, cycles: CnameCycles) -> FieldProblems:
     """The zone must be hosted and authoritative for the name, and must allow the answer at that name. `targets` is the
     result of `cname_targets`."""
-    yield from _cname_is_alone(domain, config)
+    yield from _check_cname_conflict(domain, config)
     zone = config.zone_of(domain.name)
     if zone is None:
         parent = domain.name.partition(".")[2] or domain.name
         yield FieldProblem("name", Reason("no_zone", name=domain.name, remedy=Reason("add_zone", name=parent)))
         return
-    yield from _is_authoritative(zone, domain)
+    yield from _check_authority(zone, domain)
     if domain.ttl < zone.min_ttl:
         yield FieldProblem("ttl", Reason("ttl_too_low", ttl=domain.ttl, limit=zone.min_ttl, zone=zone.name))
     if domain.name == zone.name:
-        yield from _no_cname_at_apex(domain, targets)
+        yield from _check_cname_at_apex(domain, targets)
     if targets:
-        yield from _no_loop(domain, targets, cycles)
+        yield from _check_loops(domain, targets, cycles)
     if config.flattened:
-        yield from _no_loop(domain, list(flattened_targets(domain, config)), cycles)
+        yield from _check_loops(domain, list(flattened_targets(domain, config)), cycles)
 
 
 def alias_loops(zone: Zone, cycles: CnameCycles) -> FieldProblems:
-    """An ALIAS record must not lead back to its own name, which would then be resolved to its own old answer."""
-    problems = {}
+    """Refuses ALIAS records that lead back to their own name. Such a name would resolve to its own previous answer."""
+    problem_by_name = {}
     for key, alias in zone.aliases.items():
         name, _, _ = key.rpartition("/")
         target = alias.host.name
         if target == name or cycles[alias.host.type].leads_back(target, name):
-            problems[name] = FieldProblem(f"{alias.field}.data", Reason("alias_leads_back", name=name, target=target))
-    yield from problems.values()
+            problem_by_name[name] = FieldProblem(
+                f"{alias.field}.data", Reason("alias_leads_back", name=name, target=target)
+            )
+    yield from problem_by_name.values()
 
 
 def flattened_targets(domain: SteeringSettings, config: Config) -> Iterator[tuple[str, str]]:
     """The domain names whose IP addresses an access domain may answer with, each with the field that it comes from."""
     for index, ref in enumerate(domain.pools):
         pool = config.pools.get(ref.pool)
-        for member in pool.addresses if pool else ():
+        if pool is None:
+            continue
+        for member in pool.addresses:
             if address := config.flattened.get(member.address):
                 yield address.endpoint, f"pools.{index}.pool"
 
@@ -85,15 +90,15 @@ def cname_targets(domain: SteeringSettings, config: Config) -> Iterator[tuple[st
             yield record, "all_down_records"
 
 
-def _cname_is_alone(domain: AccessDomain, config: Config) -> FieldProblems:
+def _check_cname_conflict(domain: AccessDomain, config: Config) -> FieldProblems:
     """A CNAME allows no other records (RFC 1034 section 3.6.2), so the name can have no access domain for A or AAAA."""
-    for type_ in _NOT_TOGETHER[domain.type]:
+    for type_ in _CONFLICTING_TYPES[domain.type]:
         if f"{domain.name}/{type_}" in config.access_domains:
             yield FieldProblem("type", Reason("cname_with_access_domain", name=domain.name, type=type_))
 
 
-def _is_authoritative(zone: Zone, domain: AccessDomain) -> FieldProblems:
-    if zone.contents.has_none_at(domain.name):
+def _check_authority(zone: Zone, domain: AccessDomain) -> FieldProblems:
+    if zone.contents.has_none_at(domain.name):  # fast path
         return
     name = parse_name(domain.name)
     if cut := zone.contents.delegation_above(name):
@@ -102,16 +107,17 @@ def _is_authoritative(zone: Zone, domain: AccessDomain) -> FieldProblems:
         yield FieldProblem("name", Reason("name_is_cname", name=domain.name, zone=zone.name, type=domain.type))
 
 
-def _no_cname_at_apex(domain: AccessDomain, targets: Targets) -> FieldProblems:
+def _check_cname_at_apex(domain: AccessDomain, targets: Targets) -> FieldProblems:
     """The apex has SOA and NS records, so it can have no CNAME (RFC 1034 section 3.6.2), whatever type is queried."""
     if domain.type == "CNAME":
         yield FieldProblem("type", Reason("cname_at_apex", name=domain.name))
         return
-    for field in dict.fromkeys(field for _, field in targets):
+    unique_fields = dict.fromkeys(field for _, field in targets)
+    for field in unique_fields:
         yield FieldProblem(field, Reason("domain_at_apex", name=domain.name))
 
 
-def _no_loop(domain: AccessDomain, targets: Targets, cycles: CnameCycles) -> FieldProblems:
+def _check_loops(domain: AccessDomain, targets: Targets, cycles: CnameCycles) -> FieldProblems:
     """A CNAME must not lead back to the access domain. Loops through wildcards are not found here; the engine limits
     them."""
     types = ("A", "AAAA") if domain.type == "CNAME" else (domain.type,)
@@ -123,12 +129,14 @@ def _no_loop(domain: AccessDomain, targets: Targets, cycles: CnameCycles) -> Fie
 
 
 def _next_names(config: Config, type_: str, name: str) -> Iterator[str]:
-    """The names that CNAME records, ALIAS records and flattened addresses lead to directly, for queries of
-    that type."""
+    """The names that `name` points to directly for queries of this type: through a CNAME record, an ALIAS record, or
+    an access domain with domain names as addresses."""
     if alias := config.aliases.get(f"{name}/{type_}"):
         yield alias.host.name
-    keys = (f"{name}/CNAME", f"{name}/{type_}")
-    for domain in (config.access_domains[key] for key in keys if key in config.access_domains):
+    for key in (f"{name}/CNAME", f"{name}/{type_}"):
+        domain = config.access_domains.get(key)
+        if domain is None:
+            continue
         yield from (target for target, _ in cname_targets(domain, config))
         if config.flattened:
             yield from (target for target, _ in flattened_targets(domain, config))

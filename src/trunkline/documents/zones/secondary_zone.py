@@ -1,7 +1,7 @@
-"""Records that do not come from documents, but from primary servers, dynamic updates or zone files.
+"""Records that do not come from configuration files, but from primary servers, dynamic updates or zone files.
 
-Applying the document of a stored zone keeps these records, so that a file without them can be applied again. Such
-records in the document are used only while none are stored, so that a backup can restore them.
+When the document of a stored zone is applied, these records are kept, so that a file without them can be applied again.
+If the document has such records itself, they are used only while none are stored. That lets a backup restore them.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ from trunkline.documents.zones.zone import RecordSet, Zone, changed_records
 from trunkline.errors import Problem
 from trunkline.reasons.reason import Reason
 
-AFFECT_OTHERS = frozenset({RdataType.CNAME, RdataType.DNAME, RdataType.NS})
+CONFLICTING_TYPES = frozenset({RdataType.CNAME, RdataType.DNAME, RdataType.NS})
 """Types of records that can conflict with access domains."""
 
 
@@ -45,7 +45,7 @@ def zone_problems(zone: Zone) -> FieldProblems:
 
 
 def has_only_settings(zone: Zone) -> bool:
-    """Whether a document leaves the records of its zone out, because they are from a zone file."""
+    """Whether a zone's document omits `records` although it has no primaries: its records come from a zone file."""
     return "records" not in zone.model_fields_set and not zone.primaries
 
 
@@ -56,14 +56,14 @@ def _listed_twice(field: str, noun: str, servers: Sequence[str]) -> FieldProblem
 
 
 def can_affect_others(before: Zone | None, after: Zone) -> bool:
-    """Whether a change of a zone can conflict with other documents. Most records of dynamic updates cannot, and there
-    may be many thousands of access domains."""
-    others = Zone.model_fields.keys() - {"dynamic_records"}
-    if before is None or any(getattr(before, name) != getattr(after, name) for name in others):
+    """Whether a change of a zone can conflict with other documents, which then have to be checked. Most dynamic updates
+    cannot, and that saves checking many thousands of access domains."""
+    other_fields = Zone.model_fields.keys() - {"dynamic_records"}
+    if before is None or any(getattr(before, name) != getattr(after, name) for name in other_fields):
         return True
     _, added = changed_records(before.dynamic_records, after.dynamic_records)
     types = {record_set.type for record_set in added}
-    return not AFFECT_OTHERS.isdisjoint(map(dns.rdatatype.from_text, types))
+    return not CONFLICTING_TYPES.isdisjoint(map(dns.rdatatype.from_text, types))
 
 
 def with_records(zone: Zone, records: Sequence[RecordSet], field: str = "records") -> Zone:
@@ -77,14 +77,15 @@ def with_stored_records(documents: Iterable[Document], stored: Config) -> list[D
 
 
 def unused_records(documents: Iterable[Document], stored: Config) -> tuple[Problem, ...]:
-    """A warning for each field of a zone whose records are ignored, because other, stored records take their place."""
-    return tuple(
-        Problem(f"{zone.kind} {zone.key}", field, _why_unused(zone, field))
-        for zone in documents
-        if type(zone) is Zone
-        for field in _other_records(zone, stored)
-        if getattr(zone, field)
-    )
+    """A warning for each field of a zone whose records are ignored, because the stored records are kept instead."""
+    warnings = []
+    for zone in documents:
+        if type(zone) is not Zone:
+            continue
+        for field in _records_to_keep(zone, stored):
+            if getattr(zone, field):
+                warnings.append(Problem(f"{zone.kind} {zone.key}", field, _why_unused(zone, field)))
+    return tuple(warnings)
 
 
 def _why_unused(zone: Zone, field: str) -> Reason:
@@ -94,20 +95,20 @@ def _why_unused(zone: Zone, field: str) -> Reason:
 
 
 def _with_stored_records(zone: Zone, stored: Config) -> Zone:
-    for field, records in _other_records(zone, stored).items():
+    for field, records in _records_to_keep(zone, stored).items():
         zone = with_records(zone, records, field)
     return zone.with_known_records(stored.zones.get(zone.name))
 
 
-def _other_records(zone: Zone, stored: Config) -> Mapping[str, Sequence[RecordSet]]:
+def _records_to_keep(zone: Zone, stored: Config) -> Mapping[str, Sequence[RecordSet]]:
     """The stored records that an apply keeps, by field. A field is left out if the document has the same records."""
-    present = stored.zones.get(zone.name)
-    if present is None:
+    stored_zone = stored.zones.get(zone.name)
+    if stored_zone is None:
         return {}
-    stored_records = {"dynamic_records": () if zone.primaries else present.dynamic_records}
-    are_records_external = bool(zone.primaries) or (has_only_settings(zone) and not present.primaries)
-    if are_records_external and present.records:
-        stored_records["records"] = present.records
+    stored_records = {"dynamic_records": () if zone.primaries else stored_zone.dynamic_records}
+    are_records_external = bool(zone.primaries) or (has_only_settings(zone) and not stored_zone.primaries)
+    if are_records_external and stored_zone.records:
+        stored_records["records"] = stored_zone.records
     return {field: records for field, records in stored_records.items() if records != getattr(zone, field)}
 
 
@@ -115,11 +116,12 @@ def with_dynamic_sets(zone: Zone, changed: NamedSets) -> Zone:
     """The zone after a change of its dynamic records. `changed` has all dynamic sets of each changed name."""
     before = zone.dynamic_contents
     put = {name: types for name, types in changed.items() if types}
-    dynamic = Contents(before.origin, with_changes(before.sets, put, changed.keys() - put.keys()), before.problems)
+    sets = with_changes(before.sets, put, removed=changed.keys() - put.keys())
+    dynamic = Contents(before.origin, sets, before.problems)
     after = zone.model_copy(update={"dynamic_records": _records_after(zone, changed)})
     static = zone.own_contents
     contents = zone.contents
-    after.__dict__.update(own_contents=static, dynamic_contents=dynamic)
+    after.__dict__.update(own_contents=static, dynamic_contents=dynamic)  # fills the cached properties
     if not contents.problems:
         after.__dict__["contents"] = with_changed_names(contents, static, dynamic, changed)
     return after
@@ -128,17 +130,20 @@ def with_dynamic_sets(zone: Zone, changed: NamedSets) -> Zone:
 def _records_after(zone: Zone, changed: NamedSets) -> tuple[RecordSet, ...]:
     """The dynamic records after a change, in canonical order, so that equal records always give the same document."""
     origin = zone.dynamic_contents.origin
-    present = zone.dynamic_contents.sets
-    # By name, not by identity: the records may have been parsed for another zone that has equal ones.
-    replaced = {
-        record_set.source.name for name in changed for record_set in present.get(name, {}).values() if record_set.source
-    }
-    records = [record_set for record_set in zone.dynamic_records if record_set.name not in replaced]
+    current_sets = zone.dynamic_contents.sets
+    # Old sets are found by name, not by identity: they may have been parsed for another zone object with equal records.
+    replaced_names: set[str] = set()
+    for name in changed:
+        old_sets = current_sets.get(name, {}).values()
+        replaced_names.update(record_set.source.name for record_set in old_sets if record_set.source)
+    records = [record_set for record_set in zone.dynamic_records if record_set.name not in replaced_names]
 
     def canonical_order(record: RecordSet) -> tuple[dns.name.Name, RdataType]:
         return dns.name.from_text(record.name, origin).canonicalize(), dns.rdatatype.from_text(record.type)
 
-    for source in (record_set.source for types in changed.values() for record_set in types.values()):
+    new_sources = [record_set.source for types in changed.values() for record_set in types.values()]
+    for source in new_sources:
         assert isinstance(source, RecordSet)
-        records.insert(bisect(records, canonical_order(source), key=canonical_order), source)
+        position = bisect(records, canonical_order(source), key=canonical_order)
+        records.insert(position, source)
     return tuple(records)

@@ -1,11 +1,11 @@
-"""The serial of a zone, and how it is kept from decreasing: other name servers ignore lower ones (RFC 1982).
+"""Computes the SOA serial of a zone, and keeps it from decreasing, because secondaries ignore lower serials (RFC 1982).
 
-A serial follows from the documents, so that it is the same on all nodes. Where a change would lower it, a KeptSerial is
-written together with the change.
+The serial is computed from the documents, so that it is the same on all nodes. If a change would lower it, a KeptSerial
+is written together with the change.
 
-A copy at another name server also has the answers of access domains, so it depends on more documents than the zone. Its
-serial is the newest revision of all of them: a secondary server then sees every change, and the same serial always
-means the same records.
+The copy of a zone that a secondary gets includes the answers of access domains, so it depends on more documents than
+the zone's own. Its serial comes from the newest revision of all these documents. A secondary then sees every change,
+and the same serial always means the same records.
 """
 
 from __future__ import annotations
@@ -25,11 +25,12 @@ from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.zone import Zone
 
 SERIALS = 2**32
+"""The number of possible serials. Arithmetic on serials is modulo this number."""
 
 
-def is_newer(serial: int, present: int) -> bool:
-    """Compares serials, which begin again after 4294967295 (RFC 1982)."""
-    return 0 < (serial - present) % SERIALS < SERIALS // 2
+def is_newer(serial: int, other: int) -> bool:
+    """Whether `serial` is newer than `other`. Serials wrap around after 4294967295 (RFC 1982)."""
+    return 0 < (serial - other) % SERIALS < SERIALS // 2
 
 
 def published_serial(config: Config, zone: Zone, copied: int = 0, offset: int = 0) -> int:
@@ -53,11 +54,11 @@ def _revision(config: Config, zone: Zone) -> int:
 
 
 def _serial_at(zone: Zone, revision: int, kept_serial: KeptSerial | None) -> int:
-    """The serial of a zone at a revision. Without a SOA record, that is the revision itself.
+    """The serial of a zone at a revision. If the zone has no SOA record, the serial is the revision itself.
 
-    If other name servers keep copies, the revision is added to the zone's own serial: the answers of access domains are
-    part of the copies, so that the serial has to increase with them. The same applies to dynamic updates (RFC 2136
-    section 3.6).
+    If the zone has secondaries, the revision is added to the serial of its SOA record: their copies include the answers
+    of access domains, so the serial has to increase when those change. The same is done for a zone with dynamic updates
+    (RFC 2136 section 3.6).
     """
     soa_serial = zone.soa_serial
     if soa_serial is not None and _is_only_a_copy(zone):
@@ -71,15 +72,18 @@ def _serial_at(zone: Zone, revision: int, kept_serial: KeptSerial | None) -> int
 
 def has_raised_serials(config: Config) -> bool:
     """Whether a zone would have another serial without the objects that keep serials from decreasing."""
-    return any(
-        published_serial(config, zone) != _serial_at(zone, config.revisions[Zone.kind, name], None)
-        for name, zone in config.zones.items()
-        if not zone.awaits_transfer and (config.serial_skip.skipped or name in config.kept_serials)
-    )
+    for name, zone in config.zones.items():
+        may_be_raised = config.serial_skip.skipped or name in config.kept_serials
+        if zone.awaits_transfer or not may_be_raised:
+            continue
+        plain_serial = _serial_at(zone, config.revisions[Zone.kind, name], kept_serial=None)
+        if published_serial(config, zone) != plain_serial:
+            return True
+    return False
 
 
 def _is_only_a_copy(zone: Zone) -> bool:
-    """Whether the zone is only transferred in. It then has its primary servers' serial, whatever it had before."""
+    """Whether the zone has primaries but no secondaries. It then always has the serial of its primaries."""
     return bool(zone.primaries) and not zone.secondaries
 
 
@@ -100,39 +104,43 @@ class _UsedSerials:
     is_reusable: bool = False
 
     def precedes(self, serial: int) -> bool:
-        """Whether the zone may have this serial next: a server with any of the used serials then transfers the zone."""
+        """Whether `serial` may come next: every server that has one of the used serials would see it as newer."""
         if self.is_reusable and serial == self.highest:
             return True
         return is_newer(serial, self.lowest) and is_newer(serial, self.highest)
 
 
 def kept_serials(before: Config, after: Config, *, is_written: bool = False) -> tuple[list[KeptSerial], list[Key]]:
-    """What to write and to delete together with a change of zones, so that no serial decreases or is used again.
+    """The KeptSerials to write and to delete with a change of zones, so that no serial decreases or is used again.
 
-    `after` has the changed documents at the present revision. With `is_written`, the store has them already.
+    `after` has the changed documents, but still the revision before the change. If `is_written` is true, the store
+    already has the change, and `after` has the revisions that the store assigned.
     """
     put: list[KeptSerial] = []
     deleted: list[Key] = []
     skipped = after.serial_skip.skipped
-    for name in sorted({name for _, name in differences(before, after, (Zone.kind, KeptSerial.kind))}):
-        used = _used_serials(before, name)
-        if used is None:
+    changed_keys = differences(before, after, kinds=(Zone.kind, KeptSerial.kind))
+    for name in sorted({name for _, name in changed_keys}):
+        used_serials = _used_serials(before, name)
+        if used_serials is None:
             continue
         kept_serial = after.kept_serials.get(name)
         zone = after.zones.get(name)
         answered_zone = zone if zone and not zone.awaits_transfer else None
         if answered_zone:
             revision = after.revisions[Zone.kind, name] if is_written else after.revision + 1
-            if used.precedes(_serial_at(answered_zone, revision + skipped, None)):
+            plain_serial = _serial_at(answered_zone, revision + skipped, kept_serial=None)
+            if used_serials.precedes(plain_serial):  # the zone needs no kept serial
                 if kept_serial:
                     deleted.append((KeptSerial.kind, name))
                 continue
-        step_back = 1 if used.is_reusable else 0
-        serial = (used.highest - step_back) % SERIALS
+        # If the highest serial may be used again, keep the one before it, so that the zone continues with the highest.
+        step_back = 1 if used_serials.is_reusable else 0
+        serial = (used_serials.highest - step_back) % SERIALS
         if answered_zone and not _is_only_a_copy(answered_zone):
             revision = max(revision, after.revisions.get((KeptSerial.kind, name), 0))
             next_serial = _serial_at(answered_zone, revision + skipped, kept_serial)
-            is_needed = kept_serial is None or not used.precedes(next_serial)
+            is_needed = kept_serial is None or not used_serials.precedes(next_serial)
         elif kept_serial:  # the zone continues from the kept serial once it has a serial of its own again
             is_needed = is_newer(serial, kept_serial.serial)
         else:
@@ -152,33 +160,37 @@ def _used_serials(config: Config, name: str) -> _UsedSerials | None:
     if zone.soa_serial is not None and follows_soa_record:
         return _UsedSerials(zone.soa_serial, zone.soa_serial, is_reusable=True)
     revision = _revision(config, zone)
-    newest = config.revision + config.serial_skip.skipped if zone.secondaries else revision
-    return _UsedSerials(_serial_at(zone, revision, kept_serial), _serial_at(zone, newest, kept_serial))
+    newest_revision = config.revision + config.serial_skip.skipped if zone.secondaries else revision
+    return _UsedSerials(
+        lowest=_serial_at(zone, revision, kept_serial), highest=_serial_at(zone, newest_revision, kept_serial)
+    )
 
 
 def _has_only_revisions(zone: Zone | None) -> bool:
-    """Whether the zone's serial was only ever a revision. The next zone of that name then has a higher one anyway."""
+    """Whether the zone's serial was always just a revision. A later zone of that name then has a higher serial."""
     return zone is not None and zone.soa_serial is None and not _has_copies(zone)
 
 
 def corrections(before: Config, after: Config) -> tuple[Sequence[Document], Sequence[Key]]:
-    """What to write and to delete if, between two configs in the store, serials have decreased or may have been used
-    for other records. Call it again after the result is written."""
-    skip = _raised_skip(before, after)
-    return ([skip], ()) if skip else kept_serials(before, after, is_written=True)
+    """The documents to write and the keys to delete if serials have decreased between two stored configs, or may have
+    been used for other records. Call this function again after the result is written."""
+    if skip := _raised_skip(before, after):
+        return [skip], ()
+    return kept_serials(before, after, is_written=True)
 
 
 def _raised_skip(before: Config, after: Config) -> SerialSkip | None:
-    """A higher skip if writes may have been lost and no node has taken this into account. That happens if a node of an
-    older release was promoted, two nodes were promoted at the same time, or a shared store was restored."""
+    """A larger SerialSkip if writes may have been lost and no node has increased the skip yet. That happens if a node
+    of an older release was promoted, two nodes were promoted at the same time, or a shared store was restored."""
     key = Promotion.kind, "primary"
-    known = before.serial_skip
-    skip = after.serial_skip
+    old_skip = before.serial_skip
+    new_skip = after.serial_skip
     promotion = after.documents.get(key)
     may_lack_writes = after.revision < before.revision or promotion != before.documents.get(key)
-    if not may_lack_writes or (skip.skipped, skip.term) > (known.skipped, known.term):
+    is_already_raised = (new_skip.skipped, new_skip.term) > (old_skip.skipped, old_skip.term)
+    if not may_lack_writes or is_already_raised:
         return None
-    highest = skip if skip.skipped > known.skipped else known
+    highest = new_skip if new_skip.skipped > old_skip.skipped else old_skip
     return highest.raised(promotion.term if isinstance(promotion, Promotion) else 0)
 
 
@@ -187,9 +199,9 @@ def copied_revisions(
 ) -> Mapping[str, int]:
     """For each zone with secondary servers, the newest revision of all documents that its copies depend on.
 
-    `before` has these revisions before the last change, and `changed` has the access domains that the change affected.
-    Only these access domains are read again, because there may be many thousands. Zones below a zone count too, because
-    a new child zone takes over the access domains in it.
+    `before` is the result from before the last change, and `changed` has the keys of the access domains that the change
+    affected. Only these access domains are read again, because there may be many thousands. The revisions of child
+    zones count too, because a new child zone takes the access domains below it out of its parent.
     """
     revisions = config.revisions
     newest_by_zone = {
@@ -211,11 +223,11 @@ def copied_revisions(
         domain = config.access_domains.get(key)
         if domain is None:
             continue
-        for name in _copied_above(domain.name, newest_by_zone):
+        for name in _enclosing_zones(domain.name, newest_by_zone):
             pool_revisions = [pool_revision(ref.pool) for ref in domain.pools] if domain.enabled else []
             newest_by_zone[name] = max(newest_by_zone[name], revisions[AccessDomain.kind, key], *pool_revisions)
     for zone in config.zones:
-        for name in _copied_above(zone, newest_by_zone):
+        for name in _enclosing_zones(zone, newest_by_zone):
             newest_by_zone[name] = max(newest_by_zone[name], revisions[Zone.kind, zone])
     return newest_by_zone
 
@@ -243,15 +255,20 @@ def have_same_zones(before: Config, after: Config) -> bool:
 def noted_deletions(after: Config, deleted: Iterable[Key]) -> list[ZoneDeletion]:
     """What to write together with these deletions, so that the serials of copied zones increase. `after` has the
     documents without those that are deleted."""
-    names = [key if kind == Zone.kind else key.rpartition("/")[0] for kind, key in deleted if kind in _IN_ZONES]
-    copied = {name for name, zone in after.zones.items() if zone.secondaries} if names else ()
-    above = {zone for name in names for zone in _copied_above(name, copied)}
-    return [ZoneDeletion(name=zone, after=after.revision) for zone in sorted(above)]
+    deleted_names = []
+    for kind, key in deleted:
+        if kind in _KINDS_IN_ZONES:
+            deleted_names.append(key if kind == Zone.kind else key.rpartition("/")[0])
+    if not deleted_names:
+        return []
+    zones_with_secondaries = {name for name, zone in after.zones.items() if zone.secondaries}
+    affected_zones = {zone for name in deleted_names for zone in _enclosing_zones(name, zones_with_secondaries)}
+    return [ZoneDeletion(name=zone, after=after.revision) for zone in sorted(affected_zones)]
 
 
-def _copied_above(name: str, copied: Collection[str]) -> list[str]:
-    """The zones among `copied` that are at or above this name."""
-    return [above for above in with_parents(name) if above in copied]
+def _enclosing_zones(name: str, zones: Collection[str]) -> list[str]:
+    """The `zones` that are at or above this name."""
+    return [ancestor for ancestor in with_parents(name) if ancestor in zones]
 
 
-_IN_ZONES = (Zone.kind, AccessDomain.kind)
+_KINDS_IN_ZONES = (Zone.kind, AccessDomain.kind)

@@ -16,7 +16,7 @@ from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.records import Contents, ParsedRecordSet
 from trunkline.reasons.reason import Reason
 
-_TARGETS: Mapping[RdataType, Callable[[dns.rdata.Rdata], dns.name.Name]] = {
+_TARGET_GETTERS: Mapping[RdataType, Callable[[dns.rdata.Rdata], dns.name.Name]] = {
     RdataType.NS: lambda rdata: rdata.target,  # type: ignore[attr-defined]
     RdataType.CNAME: lambda rdata: rdata.target,  # type: ignore[attr-defined]
     ALIAS: lambda rdata: rdata.target,  # type: ignore[attr-defined]
@@ -28,8 +28,8 @@ _TARGETS: Mapping[RdataType, Callable[[dns.rdata.Rdata], dns.name.Name]] = {
 }
 """Types whose data contain the name of a host."""
 
-_ADDRESSES = (RdataType.A, RdataType.AAAA)
-"""The types that can be glue. An ALIAS record gives a name addresses too, but no glue."""
+_GLUE_TYPES = (RdataType.A, RdataType.AAAA)
+"""The types that can be glue. An ALIAS record also gives a name addresses, but cannot serve as glue."""
 
 
 class Target(Enum):
@@ -60,11 +60,11 @@ class Targets:
             return Target.MISSING
         if RdataType.CNAME in types:
             return Target.CNAME
-        return Target.ADDRESS if any(type_ in types for type_ in (*_ADDRESSES, ALIAS)) else Target.OTHER
+        return Target.ADDRESS if any(type_ in types for type_ in (*_GLUE_TYPES, ALIAS)) else Target.OTHER
 
     def records(self, name: dns.name.Name) -> Mapping[RdataType, ParsedRecordSet]:
-        """The record sets that answer for `name`, including those of a wildcard; none if another zone or a DNAME record
-        answers."""
+        """The record sets that answer for `name`, which may be those of a wildcard. Empty if another zone or a DNAME
+        record answers for it."""
         contents = self._contents
         if not name.is_subdomain(contents.origin) or contents.delegation_above(name) or self._is_below_dname(name):
             return {}
@@ -72,9 +72,9 @@ class Targets:
 
     def _is_below_dname(self, name: dns.name.Name) -> bool:
         dnames = self._contents.dnames
-        return bool(dnames) and any(above in dnames for above in self._above(name))
+        return bool(dnames) and any(ancestor in dnames for ancestor in self._ancestors(name))
 
-    def _above(self, name: dns.name.Name) -> Iterator[dns.name.Name]:
+    def _ancestors(self, name: dns.name.Name) -> Iterator[dns.name.Name]:
         while name != self._contents.origin:
             name = name.parent()
             yield name
@@ -83,12 +83,13 @@ class Targets:
         """The records of the wildcard that matches a name without records (RFC 4592)."""
         if name in self._contents.existing:
             return {}
-        closest = next(above for above in self._above(name) if above in self._contents.existing)
+        closest = next(ancestor for ancestor in self._ancestors(name) if ancestor in self._contents.existing)
         return self._contents.sets.get(dns.name.Name((b"*", *closest.labels)), {})
 
 
 def nameserver_problems(contents: Contents, is_steered: Callable[[str], bool] = lambda name: False) -> FieldProblems:
-    """Name servers of the zone without an address. Resolvers such as BIND answer SERVFAIL for the whole zone then.
+    """Warns about name servers of the zone that have no address. Resolvers such as BIND then answer SERVFAIL for the
+    whole zone.
 
     `is_steered` returns whether an access domain answers for a name.
     """
@@ -111,27 +112,29 @@ def missing_targets(contents: Contents, is_steered: Callable[[str], bool]) -> Fi
     """Records that point to a name in the zone which does not exist, or which is probably a mistake."""
     targets = Targets(contents)
     for owner, types in contents.sets.items():
-        if _is_doubled(owner, contents.origin):
+        if _has_zone_name_twice(owner, contents.origin):
             field = next(iter(types.values())).field
             remedy = _remedy(owner, contents.origin)
             yield FieldProblem(field, Reason("zone_name_twice", name=to_text(owner), remedy=remedy))
         for type_, number, name in _targets_of(types):
             field = f"{types[type_].field}.data.{number}"
-            address = _written_address(name, contents.origin)
-            if owner == contents.origin and type_ == RdataType.NS and (not address or name.is_subdomain(owner)):
+            address = _address_in_name(name, contents.origin)
+            is_apex_ns = owner == contents.origin and type_ == RdataType.NS
+            if is_apex_ns and (not address or name.is_subdomain(owner)):
                 continue  # `nameserver_problems` checks the name servers of the zone
             if address and name not in contents.sets:
                 yield FieldProblem(field, _address_as_target(type_, owner, address))
-            elif _is_missing(name, targets, is_steered) or _is_doubled(name, contents.origin):
+            elif _is_missing(name, targets, is_steered) or _has_zone_name_twice(name, contents.origin):
                 reason = Reason("target_missing", type=type_.name, owner=to_text(owner), target=to_text(name))
                 yield FieldProblem(field, reason.with_remedy(_remedy(name, contents.origin)))
 
 
 def cname_loops(contents: Contents, is_steered: Callable[[str], bool]) -> FieldProblems:
-    """CNAME records of the zone that lead back to themselves; each loop once."""
+    """Warns about CNAME records of the zone that lead back to themselves. Each loop is reported once."""
     targets = Targets(contents)
     seen: set[dns.name.Name] = set()
-    for name in [name for name, types in contents.sets.items() if RdataType.CNAME in types]:
+    cname_owners = [name for name, types in contents.sets.items() if RdataType.CNAME in types]
+    for name in cname_owners:
         path: list[dns.name.Name] = []
         cname = targets.records(name).get(RdataType.CNAME)
         while cname and name not in seen:
@@ -139,8 +142,10 @@ def cname_loops(contents: Contents, is_steered: Callable[[str], bool]) -> FieldP
             path.append(name)
             name = cname.rdatas[0].target  # type: ignore[attr-defined]
             cname = targets.records(name).get(RdataType.CNAME)
-        loop = [to_text(member) for member in path[path.index(name) :]] if name in path else []
-        if loop and not any(map(is_steered, loop)):
+        if name not in path:
+            continue
+        loop = [to_text(member) for member in path[path.index(name) :]]
+        if not any(map(is_steered, loop)):
             field = f"{targets.records(name)[RdataType.CNAME].field}.data.0"
             yield FieldProblem(field, Reason("cname_loop", name=loop[0], through=tuple(loop[1:]) or None))
 
@@ -155,7 +160,7 @@ def missing_glue(contents: Contents, is_hosted: Callable[[str], bool]) -> FieldP
             continue
         for number, rdata in enumerate(types[RdataType.NS].rdatas):
             name = rdata.target  # type: ignore[attr-defined]
-            if name.is_subdomain(owner) and not any(contents.has(name, type_) for type_ in _ADDRESSES):
+            if name.is_subdomain(owner) and not any(contents.has(name, type_) for type_ in _GLUE_TYPES):
                 remedy = Reason("add_record", name=name.relativize(contents.origin).to_text())
                 reason = Reason("glue_missing", name=to_text(name), cut=to_text(owner), remedy=remedy)
                 yield FieldProblem(f"{types[RdataType.NS].field}.data.{number}", reason)
@@ -173,22 +178,22 @@ def _address_as_target(type_: RdataType, owner: dns.name.Name, address: str) -> 
 
 def _targets_of(types: Mapping[RdataType, ParsedRecordSet]) -> Iterator[tuple[RdataType, int, dns.name.Name]]:
     """Type, index and target of each record."""
-    for type_, get in _TARGETS.items():
+    for type_, target_of in _TARGET_GETTERS.items():
         if type_ in types:
-            yield from ((type_, number, get(rdata)) for number, rdata in enumerate(types[type_].rdatas))
+            yield from ((type_, number, target_of(rdata)) for number, rdata in enumerate(types[type_].rdatas))
 
 
-def _is_doubled(name: dns.name.Name, origin: dns.name.Name) -> bool:
+def _has_zone_name_twice(name: dns.name.Name, origin: dns.name.Name) -> bool:
     """Whether the name of the zone occurs twice, as in www.example.com.example.com, when a final dot is missing."""
-    twice = (*origin.labels[:-1], *origin.labels)
+    twice = (*origin.labels[:-1], *origin.labels)  # the last label is the empty root label
     return len(name.labels) >= len(twice) and name != origin and name.is_subdomain(dns.name.Name(twice))
 
 
-def _written_address(name: dns.name.Name, origin: dns.name.Name) -> str:
-    """The IPv4 address that was written where a name belongs, with or without a final dot; empty for other names."""
+def _address_in_name(name: dns.name.Name, origin: dns.name.Name) -> str:
+    """The IPv4 address, if a name is really an address, with or without a final dot; otherwise an empty string."""
     octets = name.labels[:4]
-    rest = name.labels[4:]
-    if rest not in ((b"",), origin.labels) or not octets[-1].isdigit():
+    suffix = name.labels[4:]
+    if suffix not in (dns.name.root.labels, origin.labels) or not octets[-1].isdigit():
         return ""
     try:
         return str(ipaddress.IPv4Address(b".".join(octets).decode()))
@@ -198,11 +203,11 @@ def _written_address(name: dns.name.Name, origin: dns.name.Name) -> str:
 
 def _remedy(name: dns.name.Name, origin: dns.name.Name) -> Reason:
     """Suggests a final dot for names that look absolute, and otherwise an address record."""
-    if _written_address(name, origin):
+    if _address_in_name(name, origin):
         return Reason("write_host_name")
     relative = name.relativize(origin).to_text(omit_final_dot=True)
     if host := host_in_url(relative):
         return Reason("write_final_dot", name=host)
-    if _is_doubled(name, origin):
+    if _has_zone_name_twice(name, origin):
         return Reason("write_final_dot", name=relative)
     return Reason("write_final_dot_or_add_record" if "." in relative else "add_record", name=relative)

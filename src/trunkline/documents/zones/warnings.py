@@ -30,19 +30,20 @@ from trunkline.documents.zones.zone import Zone
 from trunkline.reasons.reason import Reason
 
 _NETWORK = re.compile(r"(\d+(?:\.\d+){0,2})(?:\.\d+)?")
-"""Matches the address of a network. Its first three bytes are the name of a reverse zone, in reverse order."""
+"""Matches an IPv4 network such as 192.0.2 or 192.0.2.0. Group 1 has the octets, up to three, that name its reverse
+zone."""
 
 _TYPOGRAPHIC = re.compile("[\u2010-\u2027\u2032-\u203a\u2212\u3000-\u3002\uff01-\uff5e]")
-"""Dashes, quotes, ellipses and full-width forms. They are normal beside letters of other scripts."""
+"""Typographic dashes, quotes, ellipses and full-width forms. They are odd, except beside non-ASCII letters."""
 
 _JOINERS = re.compile("[\u200c\u200d\ufe00-\ufe0f]")
-"""Some scripts and emojis need these characters."""
+"""Joiners and variation selectors, which are invisible. Some scripts and emojis need them."""
 
 _LIKE_LATIN = re.compile("[\u0370-\u052f]")
 """Greek and Cyrillic letters, many of which look like Latin ones. No real word mixes them with Latin letters."""
 
 _PRINTABLE = re.compile(rb"[ -~]*")
-_ONE_BYTE = re.compile(rb"(?:[\0-\x7f]|[\x80-\xff](?![\x80-\xff]))*")
+_LOOKS_LIKE_CP1252 = re.compile(rb"(?:[\0-\x7f]|[\x80-\xff](?![\x80-\xff]))*")
 """Matches text without two non-ASCII bytes in a row. If it is not UTF-8, it is probably Windows-1252, which has one
 byte for each character."""
 
@@ -73,8 +74,8 @@ def zone_warnings(zone: Zone, config: Config) -> FieldProblems:
         static_aliases(zone, config),
     )
     if zone.dynamic_records and not zone.updates:
-        first = to_text(dns.name.from_text(zone.dynamic_records[0].name, origin))
-        yield FieldProblem("dynamic_records", Reason("dynamic_records_without_key", name=first))
+        first_name = to_text(dns.name.from_text(zone.dynamic_records[0].name, origin))
+        yield FieldProblem("dynamic_records", Reason("dynamic_records_without_key", name=first_name))
     kept_serial = config.kept_serials.get(zone.name)
     if kept_serial and zone.soa_serial is not None and not zone.primaries:
         field = zone.contents.sets[origin][RdataType.SOA].field
@@ -98,18 +99,20 @@ def _reverse_zone(name: str) -> str:
 
 def _is_steered(config: Config, name: str) -> bool:
     """Whether an access domain answers for the name, directly or by a wildcard."""
-    names = (name, *(f"*.{above}" for above in with_parents(name)[1:]))
-    return any(f"{owner}/{type_}" in config.access_domains for owner in names for type_ in ANSWERS_WITH)
+    wildcards = [f"*.{ancestor}" for ancestor in with_parents(name)[1:]]
+    owners = [name, *wildcards]
+    return any(f"{owner}/{type_}" in config.access_domains for owner in owners for type_ in ANSWERS_WITH)
 
 
 def above_in(name: dns.name.Name, dnames: frozenset[dns.name.Name]) -> str | None:
-    """The highest of the `dnames` that encloses `name`. Its DNAME record answers for the name."""
+    """The owner of the DNAME record that answers for `name`: its topmost ancestor in `dnames`. None if it has none."""
     parents = (dns.name.Name(name.labels[depth:]) for depth in range(len(name.labels) - 1, 0, -1))
     return next((to_text(parent) for parent in parents if parent in dnames), None)
 
 
 def odd_character(text: str) -> Reason | None:
-    """The first odd character, with its position; None if there is none."""
+    """A warning about the first character that was probably not meant, such as a typographic dash, an invisible
+    character, or a Cyrillic letter in a Latin word. None if there is no such character."""
     for index, character in enumerate(text):
         if " " <= character <= "~":
             continue
@@ -124,9 +127,9 @@ def odd_character(text: str) -> Reason | None:
 
 def _odd_characters(zone: Zone) -> FieldProblems:
     """A warning for each record set with odd characters in its name or data."""
-    for index, written in enumerate(zone.records):
-        is_text = written.type.upper() in ("TXT", "SPF", "CAA")
-        texts = (written.name,) if is_text else (written.name, *written.data)
+    for index, raw_set in enumerate(zone.records):
+        is_text = raw_set.type.upper() in ("TXT", "SPF", "CAA")
+        texts = (raw_set.name,) if is_text else (raw_set.name, *raw_set.data)  # text data is decoded and checked below
         if "".join(texts).isascii():
             continue
         for text in texts:
@@ -158,15 +161,17 @@ def _hidden_aliases(zone: Zone) -> FieldProblems:
 
 
 def _apex_labels(zone: Zone) -> FieldProblems:
-    """Names with @ as one of their labels, which is read as the name of the zone."""
-    for index, written in enumerate(zone.records):
-        name = without_apex_label(written.name)
-        if name != written.name:
-            yield FieldProblem(f"records.{index}.name", Reason("apex_label", given=written.name, name=name))
-        for number, data in enumerate(written.data):
-            meant = without_apex_labels(data)
-            if meant != data and not is_text_type(dns.rdatatype.from_text(written.type)):
-                yield FieldProblem(f"records.{index}.data.{number}", Reason("apex_label", given=data, name=meant))
+    """Warns about longer names with the label @, such as `_sip._tls.@`. That label is read as the zone's name."""
+    for index, raw_set in enumerate(zone.records):
+        name = without_apex_label(raw_set.name)
+        if name != raw_set.name:
+            yield FieldProblem(f"records.{index}.name", Reason("apex_label", given=raw_set.name, name=name))
+        for number, data in enumerate(raw_set.data):
+            corrected_data = without_apex_labels(data)
+            if corrected_data != data and not is_text_type(dns.rdatatype.from_text(raw_set.type)):
+                yield FieldProblem(
+                    f"records.{index}.data.{number}", Reason("apex_label", given=data, name=corrected_data)
+                )
 
 
 def _bytes_of(rdata: Rdata) -> bytes:
@@ -177,7 +182,7 @@ def _decoded(data: bytes) -> str:
     try:
         return data.decode()
     except UnicodeDecodeError:
-        return data.decode("cp1252" if _ONE_BYTE.fullmatch(data) else "utf-8", "ignore")
+        return data.decode("cp1252" if _LOOKS_LIKE_CP1252.fullmatch(data) else "utf-8", "ignore")
 
 
 def _is_odd(character: str, neighbours: str) -> bool:

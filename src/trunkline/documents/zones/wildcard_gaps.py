@@ -20,33 +20,31 @@ from trunkline.documents.field_problem import FieldProblem, FieldProblems
 from trunkline.documents.zones.zone import Zone
 from trunkline.reasons.reason import Reason
 
-MAX_NAMED = 5
-"""The most gaps that warnings name. The others are only counted."""
+MAX_LISTED_GAPS = 5
+"""At most this many gaps get a warning of their own. The others are only counted."""
 
-_ANSWERED = frozenset({RdataType.A, RdataType.AAAA, RdataType.CNAME, RdataType.NS})
+_TYPES_WITH_ANSWERS = frozenset({RdataType.A, RdataType.AAAA, RdataType.CNAME, RdataType.NS})
 """Records that answer address queries, or let another server do so."""
 
 
 class Gap(NamedTuple):
-    """A name that exists but has no addresses.
-
-    cause     the name at or below it that makes it exist
-    wildcard  the access domain that would answer otherwise
-    """
+    """A name that exists but has no addresses, so that a wildcard does not answer for it."""
 
     name: str
     cause: str
+    """The name at or below `name` that makes it exist."""
     wildcard: str
+    """The key of the access domain that would answer for `name` if it did not exist."""
 
     @property
     def reason(self) -> Reason:
-        """What users get, and what to do."""
+        """The warning, which explains the empty answer and how to fix it."""
         cause = self.cause if self.cause != self.name else None
         return Reason("wildcard_gap", wildcard=self.wildcard, name=self.name, because=cause)
 
 
 def gap_at(name: str, config: Config) -> Gap | None:
-    """The gap that an existing name causes, at itself or above."""
+    """The gap that an existing name causes, at the name itself or at one of its ancestors; None if it causes none."""
     zone = config.zone_of(name)
     for child, parent in pairwise(with_parents(name.removeprefix("*."))):
         if zone is None or child == zone.name:
@@ -59,7 +57,7 @@ def gap_at(name: str, config: Config) -> Gap | None:
 
 
 def wildcard_below(parent: str, config: Config) -> str | None:
-    """The key of an enabled access domain for all names directly below this one."""
+    """The key of an enabled access domain named `*.parent`; None if there is none."""
     for type_ in ANSWERS_WITH:
         key = f"*.{parent}/{type_}"
         domain = config.access_domains.get(key)
@@ -69,36 +67,41 @@ def wildcard_below(parent: str, config: Config) -> str | None:
 
 
 def gap_problems(domain: AccessDomain, zone: Zone, config: Config) -> FieldProblems:
-    """Warns of the gap that an access domain causes above itself. For a wildcard, also of the names that it misses."""
+    """Warns if an access domain causes a gap at one of its ancestors. For a wildcard access domain, also warns about
+    the names that it does not answer."""
     gap = gap_at(domain.name, config)
     if gap and gap.name != domain.name:
         yield FieldProblem("name", gap.reason)
     if not domain.name.startswith("*."):
         return
-    gaps = [Gap(name, cause, domain.key) for name, cause in _gaps_below(domain.name[2:], zone, config)]
-    yield from (FieldProblem("name", gap.reason) for gap in gaps[:MAX_NAMED])
-    more = len(gaps) - MAX_NAMED
-    if more > 0:
-        yield FieldProblem("name", Reason("more_wildcard_gaps", wildcard=domain.key, count=more))
+    parent = domain.name.removeprefix("*.")
+    gaps = [Gap(name, cause, wildcard=domain.key) for name, cause in _gaps_below(parent, zone, config)]
+    yield from (FieldProblem("name", gap.reason) for gap in gaps[:MAX_LISTED_GAPS])
+    unlisted_count = len(gaps) - MAX_LISTED_GAPS
+    if unlisted_count > 0:
+        yield FieldProblem("name", Reason("more_wildcard_gaps", wildcard=domain.key, count=unlisted_count))
 
 
 def _gaps_below(parent: str, zone: Zone, config: Config) -> Iterator[tuple[str, str]]:
-    """The names directly below the parent that exist because of records of the zone, but have no address."""
-    above = parse_name(parent).labels
+    """The children of `parent` that have no address, but exist because of records of the zone. Yields each child with
+    the name that makes it exist."""
+    parent_labels = parse_name(parent).labels
     names_by_label: dict[bytes, dns.name.Name] = {}
     for name in zone.contents.sets:
         labels = name.labels
-        if len(labels) > len(above) and labels[-len(above) :] == above:
-            names_by_label.setdefault(labels[-len(above) - 1], name)
+        if len(labels) > len(parent_labels) and labels[-len(parent_labels) :] == parent_labels:
+            child_label = labels[-len(parent_labels) - 1]
+            names_by_label.setdefault(child_label, name)
     for label, cause in sorted(names_by_label.items()):
-        child = to_text(dns.name.Name((label, *above)))
+        child = to_text(dns.name.Name((label, *parent_labels)))
         if not _needs_no_address(child, zone, config):
             yield child, to_text(cause)
 
 
 def _needs_no_address(name: str, zone: Zone, config: Config) -> bool:
-    """Whether the name has an address, or is not a host name, such as _dmarc and *."""
-    if name[0] in "_*" or not _ANSWERED.isdisjoint(zone.contents.sets.get(parse_name(name), {})):
+    """Whether the name is no gap: it already has an answer for address queries, or it is not a host name, such as
+    _dmarc and *."""
+    if name[0] in "_*" or not _TYPES_WITH_ANSWERS.isdisjoint(zone.contents.sets.get(parse_name(name), {})):
         return True
     keys = (f"{name}/{type_}" for type_ in ANSWERS_WITH)
     return any(key in config.access_domains and config.access_domains[key].enabled for key in keys)
@@ -108,7 +111,7 @@ def existing_name(name: str, config: Config) -> str | None:
     """The name that makes `name` exist: it is at or below `name`, and has records or an enabled access domain. None if
     `name` does not exist."""
     zone = config.zone_of(name)
-    with_records = zone.contents.existing.get(parse_name(name)) if zone else None
-    if with_records:
-        return to_text(with_records)
+    name_with_records = zone.contents.existing.get(parse_name(name)) if zone else None
+    if name_with_records:
+        return to_text(name_with_records)
     return config.answered_names.get(name)

@@ -32,10 +32,10 @@ from trunkline.documents.zones.records import (
 )
 
 RECORD_FIELDS = {"dynamic_records": "dynamic_contents", "records": "own_contents"}
-"""The fields of a zone that have record sets, each with the property that has them parsed."""
+"""Maps each field of a zone that holds record sets to the property that holds them in parsed form."""
 
 MANY_RECORDS = 1000
-"""In larger zones, records that were parsed for an earlier document are not parsed again."""
+"""A zone with more record sets than this is large: the sets that were parsed for its previous version are reused."""
 
 
 class RecordSet(Part):
@@ -49,7 +49,8 @@ class RecordSet(Part):
     @field_validator("data", mode="before")
     @classmethod
     def _from_one(cls, value: Any) -> Any:
-        return (value,) if isinstance(value, str | int | float) else value  # a number needs quotes, not a list
+        # A number is wrapped too, so that the error asks for quotes around it, and not for a list.
+        return (value,) if isinstance(value, str | int | float) else value
 
 
 class Zone(Document):
@@ -160,23 +161,23 @@ class Zone(Document):
         """A copy with other values. Records that stay the same need not be parsed again."""
         return super().model_copy(update=update, deep=deep)._with_parsed(self)
 
-    def with_known_records(self, known: Zone | None) -> Zone:
-        """An equal zone that shares equal record sets with an earlier version. Comparing the two, and parsing, storing
-        and compiling this one, then takes time mostly for what differs."""
-        if known is None:
+    def with_known_records(self, previous: Zone | None) -> Zone:
+        """An equal zone that uses the objects of the `previous` version for all unchanged record sets. The time to
+        compare, parse, store and compile the zone then depends mostly on what has changed."""
+        if previous is None:
             return self
-        shared = {field: _shared(getattr(self, field), getattr(known, field)) for field in RECORD_FIELDS}
+        shared = {field: _reuse_equal_sets(getattr(self, field), getattr(previous, field)) for field in RECORD_FIELDS}
         update = {field: records for field, records in shared.items() if records is not getattr(self, field)}
         zone = self.model_copy(update=update) if update else self
-        return zone._with_parsed(known)
+        return zone._with_parsed(previous)
 
     def _with_parsed(self, other: Zone) -> Self:
-        """Takes over the parsed records of another zone, for the fields in which both have the same object."""
+        """Reuses the parsed records of the `other` zone for each field in which both zones hold the same tuple."""
         if self.name != other.name or self.ttl != other.ttl:
             return self
-        for field, parsed in RECORD_FIELDS.items():
-            if getattr(self, field) is getattr(other, field) and parsed in other.__dict__:
-                self.__dict__.setdefault(parsed, other.__dict__[parsed])
+        for field, property_name in RECORD_FIELDS.items():
+            if getattr(self, field) is getattr(other, field) and property_name in other.__dict__:
+                self.__dict__.setdefault(property_name, other.__dict__[property_name])
         return self
 
 
@@ -184,11 +185,11 @@ Records = tuple[RecordSet, ...]
 
 
 def changed_records(before: Records, after: Records) -> tuple[Sequence[RecordSet], Sequence[RecordSet]]:
-    """The objects that only `before` has, and those that only `after` has. They are compared by identity, so some may
-    be equal."""
+    """The record sets that only `before` has, and the sets that only `after` has. Sets are compared by identity, so the
+    two results may contain equal sets."""
     if before is after:
         return (), ()
-    # The common beginning and end are skipped, because comparing by sets takes much longer.
+    # Skip the common beginning and end, because the comparison with sets below is much slower.
     head = _common_prefix_length(before, after)
     tail = _common_prefix_length(before[head:][::-1], after[head:][::-1])
     before = before[head : len(before) - tail]
@@ -216,24 +217,24 @@ def changed_names(before: Zone, after: Zone) -> Collection[dns.name.Name]:
 
 
 def _common_prefix_length(first: Records, second: Records) -> int:
-    """How many objects at the beginning are identical. Iterators keep this fast for a million."""
+    """How many objects at the beginning of both tuples are identical. Iterators keep this fast for a million sets."""
     differs = map(is_not, first, second)
     differing_indexes = compress(count(), differs)
     return next(differing_indexes, min(len(first), len(second)))
 
 
-def _shared(records: Records, known: Records) -> Records:
-    """The `records`, with each one replaced with an equal object from `known` where there is one. Returns `records`
-    itself if none is replaced."""
-    removed, added = changed_records(known, records)
-    known_by_text = {text_of(record_set): record_set for record_set in removed}
+def _reuse_equal_sets(records: Records, previous: Records) -> Records:
+    """The `records`, with each set replaced with the equal object from `previous` if there is one. Returns `previous`
+    itself if all sets are equal, and `records` itself if none is replaced."""
+    removed, added = changed_records(previous, records)
+    previous_by_text = {text_of(record_set): record_set for record_set in removed}
     replacements = {}
     for record_set in added:
-        if equal := known_by_text.get(text_of(record_set)):
+        if equal := previous_by_text.get(text_of(record_set)):
             replacements[id(record_set)] = equal
     if replacements:
         records = tuple([replacements.get(id(record_set), record_set) for record_set in records])
-    return known if records and records == known else records
+    return previous if records and records == previous else records
 
 
 def _parsed(
@@ -241,17 +242,17 @@ def _parsed(
 ) -> Contents:
     """Parses records with `read`, and caches the result, because parsing ten thousand zones takes many seconds.
 
-    Small zones with the same records share the result, such as a zone before and after it is stored. A large zone
-    reuses what was parsed for its last version.
+    Small zones with the same records share the result, such as a zone before and after it is stored. A large zone is
+    always read, but reuses the sets that were parsed for its previous version.
     """
     is_large = len(records) > MANY_RECORDS
-    key = read, name, ttl, None if is_large else records
-    known = _PARSED.get(key)
-    if known is None or is_large:
-        known = read(name, ttl, records, known)
-        _PARSED[key] = known
-    return known
+    key = (read, name, ttl, None if is_large else records)
+    contents = _PARSED.get(key)
+    if contents is None or is_large:
+        contents = read(name, ttl, records, contents)
+        _PARSED[key] = contents
+    return contents
 
 
 _PARSED = WeakValueDictionary[object, Contents]()
-"""Parsed records that a zone still uses."""
+"""The cache of `_parsed`. An entry lasts as long as a zone uses it."""
