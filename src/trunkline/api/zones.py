@@ -36,36 +36,37 @@ async def _lookup(
     ] = None,
     port: Annotated[int, Query(ge=1, le=65535, description="the port of all these servers")] = 53,
 ) -> Lookup:
-    return Lookup(_address("resolver", resolver), _address("parent", parent), port)
+    return Lookup(_optional_address("resolver", resolver), _optional_address("parent", parent), port)
 
 
-Servers = Annotated[Lookup, Depends(_lookup)]
+LookupParameters = Annotated[Lookup, Depends(_lookup)]
 
 
 @router.add("GET /zones/{name:path}/delegation", VIEWERS, "Check the delegation of a zone", tags=["diagnostics"])
-async def read_delegation(node: ThisNode, name: str, lookup: Servers) -> Delegation:
-    """Queries the servers of the parent zone, and then each name server that they or the zone name."""
+async def read_delegation(node: ThisNode, name: str, lookup: LookupParameters) -> Delegation:
+    """Queries the servers of the parent zone, and then each name server that the parent or the zone itself lists."""
     return await check_delegation(node, name_in_path(name), lookup)
 
 
 @router.add("GET /zones/{name:path}/dnssec", VIEWERS, "The keys of a signed zone, and the next step", tags=["dnssec"])
 async def read_signing(node: ThisNode, name: str) -> ZoneSigningStatus:
-    """With the DS record for the parent. Private keys are never shown."""
+    """The response includes the DS record that the parent needs. Private keys are never shown."""
     zone = name_in_path(name)
     return await off_loop(lambda: signing_status(node, zone), len(node.config.access_domains))
 
 
 @router.add("GET /zones/{name:path}/dnssec/parent", VIEWERS, "The DS records of a zone's parent", tags=["dnssec"])
-async def read_parent_ds(node: ThisNode, name: str, lookup: Servers) -> ParentDs:
-    """Queries the servers of the parent zone, and compares their DS records with the zone's keys. For a zone that
-    moves, queries the other provider too, but begins no wait."""
+async def read_parent_ds(node: ThisNode, name: str, lookup: LookupParameters) -> ParentDs:
+    """Queries the servers of the parent zone, and compares their DS records with the zone's keys. If the zone is
+    moving, the other provider is queried too, but the progress is not stored, so no wait begins."""
     return await check_parent(node, name_in_path(name), lookup)
 
 
 @router.add("POST /zones/{name:path}/dnssec/move", OPERATORS, "Check the move of a signed zone", tags=["dnssec"])
-async def post_move_check(request: Writing, name: str, lookup: Servers) -> ParentDs:
-    """Queries the servers of the parent zone and of the other provider, and returns the next step. Stores what is done,
-    so that each wait begins with the first check that sees its condition. 422 if the zone has no `move`."""
+async def post_move_check(request: Writing, name: str, lookup: LookupParameters) -> ParentDs:
+    """Queries the servers of the parent zone and of the other provider, and returns the next step. The progress is
+    stored, so that each wait begins with the first check that finds the steps before it done. 422 if the zone has no
+    `move`."""
     checked = await check_move(request.node, name_in_path(name), lookup, stores=True)
     if checked.change:
         await request.submit(checked.change)
@@ -80,9 +81,9 @@ async def roll(request: Writing, name: str) -> KeyAdded:
 
 
 @router.add("POST /zones/{name:path}/dnssec/retire", OPERATORS, "Retire the old key of a signed zone", tags=["dnssec"])
-async def retire(request: Writing, name: str, lookup: Servers) -> Retired:
+async def retire(request: Writing, name: str, lookup: LookupParameters) -> Retired:
     """Queries the servers of the parent zone; 422 while one of them has the DS record of the old key. The key is
-    deleted when no cache has that record any more."""
+    deleted once that DS record has expired from all caches."""
     zone = name_in_path(name)
     retirement = await retire_old_key(request.node, zone, lookup)
     if retirement.change is None:
@@ -98,8 +99,8 @@ async def retire(request: Writing, name: str, lookup: Servers) -> Retired:
     tags=["zones"],
 )
 async def post_retransfer(request: Request, node: ThisNode, caller: Caller, name: str, why: Why = "") -> Retransferred:
-    """Replaces all records, whatever the primary's serial. Any node can do so, if the primary servers let it transfer
-    the zone."""
+    """Replaces all records, whatever the primary's serial. Any node can do this, provided that the primary servers
+    allow it to transfer the zone."""
     return await retransfer(node, name_in_path(name), request.app.state.destinations, by=caller, why=why)
 
 
@@ -111,9 +112,10 @@ async def delete(
         str | None, Query(alias="type", max_length=20, description="only those of this type; default: all")
     ] = None,
 ) -> ApplyResult:
-    """For records that a tool has left behind: neither an apply nor a rollback changes dynamic records."""
+    """Use this for records that a tool has left behind, because neither an apply nor a rollback changes dynamic
+    records."""
     return await request.submit(delete_dynamic_records(name, record_type))
 
 
-def _address(parameter: str, text: str | None) -> str | None:
+def _optional_address(parameter: str, text: str | None) -> str | None:
     return None if text is None else str(read_parameter(parameter, read_address, text))

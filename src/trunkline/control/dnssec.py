@@ -1,4 +1,4 @@
-"""Signed zones: the DS record for the parent, and the replacement of keys."""
+"""Operations on signed zones: their status, the check of the parent's DS records, and key rolls."""
 
 from __future__ import annotations
 
@@ -29,10 +29,10 @@ from trunkline.runtime.threads import off_loop
 
 
 class Retirement(NamedTuple):
-    """The end of a zone's old key."""
+    """The scheduled deletion of a zone's old key."""
 
     change: Change | None
-    """None if the key is retired already."""
+    """The change that stores the schedule; None if the key is already retired."""
     ends: float
     """When the key is deleted, in seconds since the epoch."""
 
@@ -44,7 +44,9 @@ def signing_status(node: Node, name: str) -> ZoneSigningStatus:
     keys = parent_zone.keys_in_use(config, zone)
     next_step = parent_zone.signing_step(zone, keys, config, time.time())
     if keys is None:
-        return ZoneSigningStatus(name, False, None, None, (), str(next_step), next_step)
+        return ZoneSigningStatus(
+            name, signed=False, since=None, ds_from=None, keys=(), because=str(next_step), reason=next_step
+        )
     origin = text_to_wire(name)
     key_statuses = tuple(
         KeyStatus(key.tag, key.made, ds_text(key.ds(origin) or b""), key.dnskey_text, key.ends) for key in keys.keys
@@ -62,13 +64,16 @@ def _move_status(zone: Zone, keys: ZoneKeys) -> MoveStatus | None:
 
 
 async def check_parent(node: Node, name: str, lookup: parent_zone.Lookup) -> ParentDs:
-    """The DS records at the parent, and the next step; for a zone that moves, the whole check. Raises NotFound."""
+    """The DS records at the parent, and the next step. For a moving zone, this is the full check of the move, but its
+    progress is not stored. Raises NotFound."""
     zone = parent_zone.hosted_zone(node.config, name)
     if zone.move:
         checked = await check_move(node, name, lookup, stores=False)
         return checked.result
     result = await parent_zone.check_parent_ds(node, name, lookup)
-    if result.ds and not result.in_order and (nameservers := await delegated_elsewhere(zone, lookup)):
+    has_foreign_ds = result.ds and not result.in_order
+    if has_foreign_ds and (nameservers := await delegated_elsewhere(zone, lookup)):
+        # Another provider still serves and signs the zone, so the next step is a move, not a new DS record.
         step = Reason("move_begin", names=nameservers)
         reason = Reason("parent_ds_of_other_servers")
         return replace(result, because=str(reason), reason=reason, next=str(step), next_reason=step)
@@ -82,32 +87,34 @@ def roll_key(name: str) -> Change:
     moving.
     """
 
-    def derive(present: Config) -> Draft:
-        keys = _signed_with(present, name)
-        if present.zones[name].move:
+    def derive(current_config: Config) -> Draft:
+        keys = _require_keys(current_config, name)
+        if current_config.zones[name].move:
             raise _refusal(name, Reason("roll_during_move", name=name))
         oldest = keys.keys[0]
         if len(keys.keys) > 1 and oldest.ends:
             raise _refusal(name, Reason("key_ends", tag=oldest.tag, at=oldest.ends))
         if len(keys.keys) > 1:
             raise _refusal(name, Reason("two_keys", name=name))
-        return Draft(put=[keys.rolled(new_key(time.time(), keys.keys))])
+        key = new_key(time.time(), others=keys.keys)
+        return Draft(put=[keys.rolled(key)])
 
     return Change(derive)
 
 
 async def retire_old_key(node: Node, name: str, lookup: parent_zone.Lookup) -> Retirement:
-    """Schedules the deletion of the old key for when no cache needs it any more. By then the old DS record has expired
-    in the caches, and so have the records that only the old key signed (RFC 7583 sections 3.2.2 and 3.3.1).
+    """Schedules the deletion of the old key for the time when no cache needs it any more. By then the old DS record has
+    expired from caches, and so have the records that only the old key signed (RFC 7583 sections 3.2.2 and 3.3.1).
 
-    Queries every server of the parent zone. Raises DocumentError if none of them answers, or while one has the old DS
-    record or lacks the new one. Raises NotFound for an unknown zone.
+    Queries every server of the parent zone. Raises DocumentError if none of them answers, or if any of them still has
+    the old DS record or lacks the new one. Raises NotFound for an unknown zone.
     """
-    keys = _signed_with(node.config, name)
+    keys = _require_keys(node.config, name)
     if len(keys.keys) == 1:
         raise _refusal(name, Reason("one_key", name=name))
-    if keys.keys[0].ends:
-        return Retirement(None, keys.keys[0].ends)
+    oldest_key = keys.keys[0]
+    if oldest_key.ends:
+        return Retirement(change=None, ends=oldest_key.ends)
     ds_sets = await parent_zone.parent_ds(name, lookup)
     if isinstance(ds_sets, Reason):
         raise _refusal(name, ds_sets)
@@ -119,11 +126,11 @@ async def retire_old_key(node: Node, name: str, lookup: parent_zone.Lookup) -> R
     ds_ttl = max((ds_set.ttl for ds_set in ds_sets if ds_set), default=parent_zone.DEFAULT_DS_TTL)
     ends = time.time() + max(zone_ttl, ds_ttl)
 
-    def derive(present: Config) -> Draft:
-        present_keys = _signed_with(present, name)
-        if present_keys.keys != keys.keys:
+    def derive(current_config: Config) -> Draft:
+        current_keys = _require_keys(current_config, name)
+        if current_keys.keys != keys.keys:
             raise _refusal(name, Reason("keys_changed"))
-        return Draft(put=[present_keys.retired(ends)])
+        return Draft(put=[current_keys.retired(ends)])
 
     return Retirement(Change(derive), ends)
 
@@ -137,7 +144,8 @@ def _require_new_ds_only(name: str, keys: ZoneKeys, ds_set: dns.rdataset.Rdatase
         raise _refusal(name, Reason("parent_with_other_ds", name=name))
 
 
-def _signed_with(config: Config, name: str) -> ZoneKeys:
+def _require_keys(config: Config, name: str) -> ZoneKeys:
+    """The keys that sign the zone. Raises DocumentError if it has none."""
     zone = parent_zone.hosted_zone(config, name)
     keys = parent_zone.keys_in_use(config, zone)
     if keys is None:

@@ -14,8 +14,8 @@ FOCUS_AFTER_DIALOG = (
     "const focus = (tries) => document.querySelector('.q-dialog') && tries"
     " ? setTimeout(focus, 50, tries - 1) : getHtmlElement(%d)?.focus(); focus(40)"
 )
-"""Focuses an element once all dialogs are closed. A closing dialog would return the focus to the button that opened it,
-which may no longer exist."""
+"""JavaScript that focuses the element with the id %d once all dialogs are closed, or after 2 seconds. It waits because
+a closing dialog returns the focus to the button that opened it, which may no longer exist."""
 
 Handler = Callable[[], object]
 
@@ -36,20 +36,22 @@ class DraftActions:
 
 @dataclass(frozen=True, slots=True)
 class DraftStatus:
-    """What the bar shows. `summary` describes the draft or the last write, `conflict` the changes of other users.
-
-    A draft `is_outdated` if it is based on a version that the node no longer has, so it cannot be applied as it is.
-    """
+    """What the bar shows."""
 
     summary: str
+    """Describes the draft, or the last write."""
     conflict: str
+    """Describes the conflicting changes of other users."""
     has_changes: bool
     is_outdated: bool
+    """Whether the draft is based on a version that the node no longer has, so that it cannot be applied as it is."""
     can_undo: bool = False
 
 
 class DraftBar:
     """The bar is hidden while it has no text to show. `classes` are CSS classes for its element."""
+
+    """The bar of a draft. It is hidden while it has no text to show. `classes` are CSS classes for its element."""
 
     def __init__(self, t: Translator, actions: DraftActions, classes: str = "") -> None:
         self._actions = actions

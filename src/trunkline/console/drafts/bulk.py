@@ -18,6 +18,7 @@ from trunkline.reasons.reason import Reason
 from trunkline.results.status import PoolStatus
 
 Work = Callable[[], Awaitable[bool | None]]
+"""What a dialog does when it is submitted. Returns True after a write, and None if the user cancels."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,7 +35,7 @@ class Selection:
 
 
 async def review_edit(ctx: PageContext, selection: Selection, **changes: Json) -> bool | None:
-    """Shows a preview, and writes the changes if the user agrees; returns None otherwise. Raises TrunklineError.
+    """Shows a preview. If the user agrees, writes the changes and returns True, otherwise None. Raises TrunklineError.
 
     Only the access domains in the preview are changed, even if others match the filters by the time of the write.
     """
@@ -42,15 +43,15 @@ async def review_edit(ctx: PageContext, selection: Selection, **changes: Json) -
     plan = await ctx.call(ctx.client.plan_edit, target | changes, **selection.filters)
     keys = [change.key for change in plan.documents if change.kind == "access_domain"]
     edit = {"keys": keys, **changes}
-    done = await confirm_plan(ctx.t, plan, lambda reason: ctx.write(ctx.client.edit_many, edit, why=reason))
-    if done is None:
+    applied = await confirm_plan(ctx.t, plan, lambda reason: ctx.write(ctx.client.edit_many, edit, why=reason))
+    if applied is None:
         return None
-    ui.notify(ctx.t("Applied as revision {revision}.", revision=done.revision), type="positive")
+    ui.notify(ctx.t("Applied as revision {revision}.", revision=applied.revision), type="positive")
     return True
 
 
 async def change_ttl(ctx: PageContext, selection: Selection) -> bool | None:
-    """Asks for a TTL. Returns whether it was written."""
+    """Asks for a new TTL for the selected access domains. Returns True if the change was written."""
     t = ctx.t
 
     def draw(fields: Fields) -> Work:
@@ -63,7 +64,7 @@ async def change_ttl(ctx: PageContext, selection: Selection) -> bool | None:
 
 
 async def replace_pool(ctx: PageContext, selection: Selection, old: str) -> bool | None:
-    """Asks for a pool, by default `old`, and for its replacement. Returns whether the change was written."""
+    """Asks which pool to replace (`old` is prefilled) and with which pool. Returns True if the change was written."""
     t = ctx.t
 
     def draw(fields: Fields) -> Work:
@@ -78,14 +79,15 @@ async def replace_pool(ctx: PageContext, selection: Selection, old: str) -> bool
 
 
 async def delete_used_pool(ctx: PageContext, name: str, users: int) -> bool | None:
-    """Asks which pool replaces this pool in the access domains that use it. Returns whether the pool was deleted."""
+    """Deletes the pool `name`, which `users` access domains refer to, after asking which pool replaces it in them.
+    Returns True if the pool was deleted."""
     t = ctx.t
 
     def draw(fields: Fields) -> Work:
         Text("p", t("Access domains that use it: {count}. They are changed together with the deletion.", count=users))
-        new = _new_pool_input(ctx, fields).props("autofocus")
+        new_input = _new_pool_input(ctx, fields).props("autofocus")
         selection = Selection(users, filters={"pool": name})
-        return lambda: _review_pool(ctx, selection, name, new.value.strip(), delete=True)
+        return lambda: _review_pool(ctx, selection, old=name, new=new_input.value.strip(), delete=True)
 
     return await fill_in(ctx, t("Delete {name}", name=name), t("Preview"), draw)
 
@@ -111,7 +113,8 @@ def _pool_input(ctx: PageContext, fields: Fields, path: str, label: str, value: 
 
 
 def names_of(ctx: PageContext, shape: type[Json]) -> Callable[[str], Awaitable[Sequence[str]]]:
-    """A function that searches the status list of type `shape` for names that contain a text."""
+    """Returns a function that finds the names which contain a text, for suggestions. `shape` is the class of the status
+    rows to search, such as PoolStatus."""
 
     async def find(typed: str) -> Sequence[str]:
         page = await ctx.statuses(shape, MAX_OFFERED_NAMES, order="", contains=typed)
@@ -121,11 +124,12 @@ def names_of(ctx: PageContext, shape: type[Json]) -> Callable[[str], Awaitable[S
 
 
 def suggest(text_input: ui.input, find: Callable[[str], Awaitable[Sequence[str]]]) -> ui.input:
-    """The input, with the browser's list of suggestions for what is typed."""
+    """Makes the browser suggest the results of `find` while the user types in the input. Returns the input."""
     options = MarkupElement("datalist").props(f"id={text_input.html_id}-datalist")  # the id that the input refers to
 
     async def update(typed: str) -> None:
-        options.show(*(html_tag("option", {"value": suggestion}) for suggestion in await find(typed.strip())))
+        suggestions = await find(typed.strip())
+        options.show(*(html_tag("option", {"value": suggestion}) for suggestion in suggestions))
 
     refresh = follow_typing(text_input, "update:value", update)
     return text_input.props("autocomplete=off").on("focus", refresh.request, [])

@@ -1,4 +1,4 @@
-"""Drafts, which are changed documents that are not written yet, and the order of the members of a document."""
+"""Drafts: changed documents that are not written yet. Also helpers that reorder the members of a document."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ T = TypeVar("T")
 REFERENCES = {"access_domain": ("pools", "pool"), "pool": ("addresses", "address"), "address": ("monitors", "monitor")}
 """Kind → (the field that lists its references, the kind of its members).
 
-In each reference, the field with the member's name is called like the member's kind."""
+In each reference, the field that holds the member's name is named after the member's kind, such as `pool`."""
 
 USER_KINDS = {member: kind for kind, (_, member) in REFERENCES.items()}
 """Kind → kind of the documents that refer to it."""
@@ -58,11 +58,12 @@ class Draft:
         return Draft({**self.changes, **other.changes})
 
     def document(self, state: ConsoleState, id: DocumentId) -> Document | None:
-        """The document in the draft, else the node's; None if neither has it."""
+        """The document as it is in the draft, or otherwise on the node; None if neither has it."""
         return self.changes[id].after if id in self.changes else state.documents.get(id)
 
     def original(self, state: ConsoleState, id: DocumentId) -> Document | None:
-        """The version that a new change starts from: the one before the draft, else the node's."""
+        """The version that a change of this document is based on: the original that the draft already has for it, or
+        otherwise the node's current version."""
         return self.changes[id].before if id in self.changes else state.documents.get(id)
 
     def with_document(self, state: ConsoleState, document: Document) -> Draft:
@@ -70,7 +71,7 @@ class Draft:
         return self.with_change(Change(self.original(state, DocumentId.of(document)), document))
 
     def with_change(self, change: Change) -> Draft:
-        """This draft with a change whose original was read earlier. A change of no fields is left out."""
+        """This draft with a change whose original was read earlier. If no field differs, the document is dropped."""
         id = DocumentId.of(change.after)
         if not change.fields:
             return self.without(id)
@@ -86,7 +87,8 @@ class Draft:
         return replace(state, documents={**state.documents, **drafted})
 
     def conflicts(self, state: ConsoleState) -> dict[DocumentId, tuple[str, ...]]:
-        """Document → the fields that other users changed since it was drafted; empty if they deleted the document."""
+        """For each drafted document that other users have changed since: the fields that they changed, or an empty
+        tuple if they deleted the document."""
         conflicts: dict[DocumentId, tuple[str, ...]] = {}
         for id, change in self.changes.items():
             current = state.documents.get(id)
@@ -95,7 +97,8 @@ class Draft:
         return conflicts
 
     def rebased_on(self, state: ConsoleState) -> Draft:
-        """The draft based on the node's current documents. Raises DocumentError if the changes exclude each other."""
+        """The same changes, applied to the node's current documents. Raises DocumentError if a document becomes invalid
+        in combination with the changes of other users."""
         draft = Draft()
         for id, change in self.changes.items():
             values = change.values_on(state.documents.get(id))
@@ -129,7 +132,10 @@ class Draft:
 
     def used(self) -> list[DocumentId]:
         """The changed documents, and the documents that they refer to."""
-        return [used for id, change in self.changes.items() for used in (id, *members(change.after))]
+        ids = []
+        for id, change in self.changes.items():
+            ids += [id, *members(change.after)]
+        return ids
 
     def documents(self) -> list[Document]:
         """The documents to write."""
@@ -165,12 +171,14 @@ def members(document: Document | None) -> list[DocumentId]:
     return []
 
 
-def with_members(document: Document, wanted: Sequence[DocumentId]) -> Document:
-    """An access domain or a pool with exactly these members in this order, with serials from 1."""
+def with_members(document: Document, new_members: Sequence[DocumentId]) -> Document:
+    """A copy of an access domain or pool with exactly these members, in this order and with serials from 1. Members
+    that it already has keep their weights and lines."""
     field, kind = REFERENCES[document.kind]
     values = values_of(document)
-    existing = {reference[kind]: reference for reference in values[field]}
-    references = [existing.get(name, {kind: name}) for _, name in dict.fromkeys(wanted)]
+    reference_by_name = {reference[kind]: reference for reference in values[field]}
+    names = [name for _, name in dict.fromkeys(new_members)]  # without duplicates
+    references = [reference_by_name.get(name, {kind: name}) for name in names]
     values[field] = [reference | {"serial": serial} for serial, reference in enumerate(references, start=1)]
     return parse_document(document.kind, values)
 
@@ -179,9 +187,9 @@ def move_onto(order: Sequence[T], name: T, onto: T) -> list[T]:
     """Moves `name` to the position of `onto`."""
     if name not in order or onto not in order:
         return list(order)
-    rest = [other for other in order if other != name]
-    rest.insert(order.index(onto), name)
-    return rest
+    new_order = [other for other in order if other != name]
+    new_order.insert(order.index(onto), name)
+    return new_order
 
 
 def move_by(order: Sequence[T], name: T, steps: int) -> list[T]:

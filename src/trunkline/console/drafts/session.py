@@ -42,18 +42,19 @@ class DraftSession:
         self.draft = Draft.from_json(self._stored.read())
         self.applied: ApplyResult | None = None
         self._dialog = asyncio.Lock()
+        """Held by the operation whose dialog is open."""
         self._pending: set[str] = set()
         """The names of the operations that run, or that wait for their turn."""
         self._is_writing = False
-        """While the draft is written, the page does not show the new state yet: buttons would act on the old draft."""
+        """While the draft is being written, the page is not redrawn, because its buttons would act on the old draft."""
         self._page = ui.context.client
         actions = DraftActions(self.review, self._discard, self._keep_mine, self._use_theirs, self.undo)
         self._bar = DraftBar(ctx.t, actions)
         self.tasks: list[RefreshTask] = []
-        """The page's other reads. They run before the page is sent, and with each new state."""
+        """Tasks that read the page's other data. They run before the page is sent, and again with each new state."""
 
     async def start(self) -> None:
-        """Reads the document with everything that it and the draft use, now and after each change."""
+        """Reads the page's document and all documents that it or the draft refers to, now and after each change."""
         await self._updates.follow(self.ctx)
         await asyncio.gather(*(task.now() for task in self.tasks))
 
@@ -74,7 +75,7 @@ class DraftSession:
         self._redraw_page()
 
     def document(self, id: DocumentId) -> Document | None:
-        """The document in the draft, else the node's."""
+        """The document as it is in the draft, or otherwise on the node."""
         return self.draft.document(self.state, id)
 
     def change_document(self, document: Document) -> None:
@@ -87,13 +88,14 @@ class DraftSession:
         return [owner for owner in owners if owner and member in members(owner)]
 
     def add_change(self, change: Change) -> None:
-        """Adds a change that was started when a form was opened, so that later changes by others become conflicts."""
+        """Adds a change from a form. Its original is the version from when the form was opened, so that changes by
+        other users since then become conflicts."""
         self.replace_draft(self.draft.with_change(change))
         self._bar.focus()
 
     def replace_draft(self, draft: Draft, applied: ApplyResult | None = None) -> None:
         """Replaces the whole draft. `applied` is what was written just now; the user can undo it."""
-        # A write without changes returns the current revision, which may be another user's.
+        # A write without changes returns the current revision, which may be another user's and must not be undone.
         self.applied = applied if applied and _has_changes(applied) else None
         self._stored.save(draft.to_json())
         self._show_draft(draft)
@@ -124,9 +126,9 @@ class DraftSession:
         await self._run("delete", partial(self._delete, id))
 
     async def _run(self, name: str, operation: Callable[[], Awaitable[object]]) -> None:
-        """Runs operations with dialogs, one after the other. A second click on the same button has no effect.
+        """Runs an operation that has a dialog, after all earlier ones. A second click on the same button is ignored.
 
-        A different operation waits instead of being dropped, because the page shows the result of a write before the
+        A different operation waits instead of being dropped: the page shows the result of a write before that write's
         operation has ended, so the user may already click the next button.
         """
         if name in self._pending:
@@ -134,7 +136,7 @@ class DraftSession:
         self._pending.add(name)
         try:
             async with self._dialog:
-                with self._page:  # the card with the button may no longer exist
+                with self._page:  # attach dialogs to the page, because the card with the button may no longer exist
                     await operation()
         finally:
             self._pending.remove(name)
@@ -145,15 +147,15 @@ class DraftSession:
         await confirm_plan(self.ctx.t, plan, self._write)
 
     async def _write(self, reason: str) -> None:
-        written = self.draft
+        written_draft = self.draft
         self._is_writing = True
         try:
-            applied = await apply_draft(self.ctx, written, self.state, reason)
+            applied = await apply_draft(self.ctx, written_draft, self.state, reason)
         finally:
             self._is_writing = False
             self._redraw()
-        added_meanwhile = self.draft.without_changes_of(written)
-        self.replace_draft(added_meanwhile, None if added_meanwhile.changes else applied)
+        added_meanwhile = self.draft.without_changes_of(written_draft)
+        self.replace_draft(added_meanwhile, applied=None if added_meanwhile.changes else applied)
 
     async def _undo(self, revision: int) -> None:
         if await undo_revision(self.ctx, revision):
@@ -183,8 +185,13 @@ class DraftSession:
 
     def _conflict_text(self, conflicts: Collection[DocumentId]) -> str:
         t = self.ctx.t
-        theirs = [past_change(t, *id, self.draft.changes[id].before, self.state.documents.get(id)) for id in conflicts]
-        return t("Changed by another user in the meantime: {what}", what="; ".join(theirs)) if theirs else ""
+        descriptions = []
+        for id in conflicts:
+            original = self.draft.changes[id].before
+            descriptions.append(past_change(t, *id, before=original, current=self.state.documents.get(id)))
+        if not descriptions:
+            return ""
+        return t("Changed by another user in the meantime: {what}", what="; ".join(descriptions))
 
     def _discard(self) -> None:
         self.replace_draft(Draft())
@@ -197,7 +204,7 @@ class DraftSession:
 
 
 MAX_ATTEMPTS = 5
-"""How often a write is attempted if it conflicts with writes of other documents."""
+"""The maximum number of attempts to write a draft while other users keep writing other documents."""
 
 
 def _has_changes(result: ApplyResult) -> bool:

@@ -1,7 +1,7 @@
 """Stores drafts on disk until they are applied or discarded.
 
-Drafts survive a restart of the browser and of the console. All tabs of a browser share them, but each token has its
-own.
+Drafts survive a restart of the browser and of the console. All tabs of a browser share the drafts, but each API token
+has its own drafts.
 """
 
 from __future__ import annotations

@@ -19,8 +19,8 @@ def planned_change(t: Translator, before: Document | None, after: Document) -> s
     if isinstance(after, Override):
         effect = t({"drain": "will be drained", "down": "will be forced down", "up": "will be forced up"}[after.state])
         return _titled(t, "address", after.key, effect)
-    switched = t("will be enabled" if getattr(after, "enabled", True) else "will be disabled")
-    fields = _fields(t, after.kind, values_of(before), values_of(after), switched)
+    enabled_text = t("will be enabled" if getattr(after, "enabled", True) else "will be disabled")
+    fields = _field_texts(t, after.kind, values_of(before), values_of(after), enabled_text)
     effect = t(", ").join(fields) if before else t("will be created")
     return _titled(t, after.kind, after.key, effect)
 
@@ -40,25 +40,28 @@ def _titled(t: Translator, kind: str, key: str, effect: str) -> str:
 
 def past_fields(t: Translator, kind: str, before: Mapping[str, Json], after: Mapping[str, Json]) -> str:
     """What a write did to the fields of a document: `was disabled, TTL 60 → 30`."""
-    switched = t("was enabled" if after.get("enabled", True) else "was disabled")
-    return t(", ").join(_fields(t, kind, before, after, switched))
+    enabled_text = t("was enabled" if after.get("enabled", True) else "was disabled")
+    return t(", ").join(_field_texts(t, kind, before, after, enabled_text))
 
 
-def _fields(t: Translator, kind: str, old: Mapping[str, Json], new: Mapping[str, Json], switched: str) -> Iterator[str]:
-    """A text for each changed field. `switched` is the text for the field `enabled`."""
+def _field_texts(
+    t: Translator, kind: str, old: Mapping[str, Json], new: Mapping[str, Json], enabled_text: str
+) -> Iterator[str]:
+    """A text for each changed field. If the field `enabled` has changed, its text is `enabled_text`."""
     for name in changed_fields(old, new):
         sides = old.get(name), new.get(name)
         shown = translated_change(t, kind, FieldChange(name, *sides))
-        label = field_label(t, name) if shown.field == name else shown.field
+        is_translated = shown.field != name
+        label = shown.field if is_translated else field_label(t, name)
         if name == "enabled":
-            yield switched
+            yield enabled_text
         elif name == "remark" or any(side is None or isinstance(side, list | dict) for side in sides):
             yield t("{field} changed", field=label)  # the name of the field alone could be read as its value
         else:
-            yield f"{label} {_value(t, shown.before)} → {_value(t, shown.after)}"
+            yield f"{label} {_value_text(t, shown.before)} → {_value_text(t, shown.after)}"
 
 
-def _value(t: Translator, value: Json) -> str:
+def _value_text(t: Translator, value: Json) -> str:
     if isinstance(value, bool):
         return t("on" if value else "off")
     return value_text(value)

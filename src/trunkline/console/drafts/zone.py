@@ -1,4 +1,4 @@
-"""The draft of a zone: its current content, the changes, and the rows that errors belong to."""
+"""The draft of a zone: the stored zone, the user's changes, and the mapping of errors to the rows of the table."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _RECORD_FIELD = re.compile(r"records\.(?P<index>\d+)(?:\.(?P<field>\w+))?")
 
 @dataclass(frozen=True, slots=True)
 class RecordInput:
-    """A record set as text, as it is in the inputs: invalid input is not lost.
+    """A record set as the text in its input fields. It is not validated, so that invalid input is not lost.
 
     `ttl` is in seconds, empty for the zone's default; `data` has one record per line.
     """
@@ -54,7 +54,7 @@ class RecordRow:
 
     @property
     def shown(self) -> RecordInput:
-        """The content to show, also of deleted rows."""
+        """The content to show. A deleted row shows what it had before."""
         return self.after or self.before or RecordInput()
 
     @property
@@ -69,7 +69,11 @@ class RecordRow:
 
 @dataclass(frozen=True, slots=True)
 class ZoneDraft:
-    """`zone` is the node's version of the zone at `revision`. `fields` are the inputs for the zone's own settings."""
+    """A zone while it is edited.
+
+    `zone` is the node's version at `revision`. `fields` has the text of each input for the zone's own settings, such as
+    `ttl`. `rows` has the record sets.
+    """
 
     zone: Zone
     revision: int
@@ -80,7 +84,7 @@ class ZoneDraft:
     def of(cls, zone: Zone, revision: int) -> ZoneDraft:
         """A draft without changes."""
         records = [RecordInput.of(record, zone.name) for record in zone.records]
-        rows = tuple(RecordRow(number, record, record) for number, record in enumerate(records))
+        rows = tuple(RecordRow(number, before=record, after=record) for number, record in enumerate(records))
         return cls(zone, revision, _fields_of(zone), rows)
 
     @property
@@ -122,7 +126,8 @@ class ZoneDraft:
     def with_new_row(self, typed: RecordInput) -> tuple[ZoneDraft, int]:
         """This draft with a new first row, and the number of that row."""
         number = self._next_number()
-        return replace(self, rows=(RecordRow(number, None, typed), *self.rows)), number
+        new_row = RecordRow(number, before=None, after=typed)
+        return replace(self, rows=(new_row, *self.rows)), number
 
     def with_related_rows(self, number: int) -> ZoneDraft:
         """This draft with only the rows that could conflict with row `number`: rows of the same name, and NS rows.
@@ -136,8 +141,8 @@ class ZoneDraft:
     def with_imported(self, zone: Zone, *, is_whole: bool) -> ZoneDraft:
         """This draft with the record sets of `zone` replacing the record sets of the same name and type.
 
-        With `is_whole`, all other record sets are deleted. A row whose meaning does not change keeps its text, and a
-        changed row keeps its position.
+        With `is_whole`, all other record sets are deleted. A row whose records are the same in another notation keeps
+        its text, and a changed row keeps its position.
         """
 
         def key(typed: RecordInput) -> tuple[str, str]:
@@ -145,14 +150,14 @@ class ZoneDraft:
 
         imported = [RecordInput.of(record, self.name) for record in zone.records]
         imported_keys = {key(record) for record in imported}
-        imported_meanings = _meanings(zone)
-        row_by_meaning = {meaning: number for number, meaning in _meanings(self.zone).items()}
+        imported_values = _parsed_values(zone)
+        row_by_value = {value: number for number, value in _parsed_values(self.zone).items()}
         unchanged_rows = set()
         changed_records = {}
         for index, record in enumerate(imported):
-            meaning = imported_meanings.get(index)
-            if meaning in row_by_meaning:
-                unchanged_rows.add(row_by_meaning[meaning])
+            value = imported_values.get(index)
+            if value in row_by_value:
+                unchanged_rows.add(row_by_value[value])
             else:
                 changed_records[key(record)] = record
         rows: list[RecordRow] = []
@@ -162,10 +167,10 @@ class ZoneDraft:
             elif not is_whole and key(row.shown) not in imported_keys:
                 rows.append(row)
             elif row.before:
-                if_missing = None if is_whole else row.before
-                rows.append(replace(row, after=changed_records.pop(key(row.before), if_missing)))
+                if_not_imported = None if is_whole else row.before  # None deletes the row
+                rows.append(replace(row, after=changed_records.pop(key(row.before), if_not_imported)))
         new_records = enumerate(changed_records.values(), start=self._next_number())
-        new_rows = [RecordRow(number, None, record) for number, record in new_records]
+        new_rows = [RecordRow(number, before=None, after=record) for number, record in new_records]
         return replace(self, rows=(*new_rows, *rows))
 
     def to_json(self) -> Json | None:
@@ -179,8 +184,8 @@ class ZoneDraft:
         return {"fields": fields, "rows": rows} if fields or rows else None
 
     def with_saved_changes(self, saved: Json | None) -> tuple[ZoneDraft, tuple[str, ...]]:
-        """This draft with the saved changes applied, and the conflicts: the names of the record sets and fields that
-        other users changed meanwhile."""
+        """Applies the changes that `to_json` saved. Returns the new draft, and the conflicts: the names of the record
+        sets and fields that other users have changed too."""
         if not saved:
             return self, ()
         draft = self
@@ -211,26 +216,27 @@ class ZoneDraft:
 
     @property
     def move(self) -> Move | None:
-        """The field `move`, which a form has validated and written as JSON."""
+        """The move in the draft. Its form has validated it, and stored it in `fields` as JSON."""
         return Move.model_validate_json(self.fields["move"]) if self.fields["move"] else None
 
     def with_move(self, move: Move | None) -> ZoneDraft:
-        """The draft with this move, or without one. A zone that moves is signed."""
+        """The draft with this move, or without a move. A move also turns signing on, because it requires it."""
         dnssec = SIGNED if move else self.fields["dnssec"]
         return replace(self, fields={**self.fields, "move": _move_text(move), "dnssec": dnssec})
 
     def document(self) -> dict[str, Any]:
         """The changed zone as a document. Fields that have no inputs stay as they are."""
-        values: dict[str, Any] = {field: as_number(text) for field, text in self.fields.items() if text.strip()}
+        numbers: dict[str, Any] = {field: as_number(text) for field, text in self.fields.items() if text.strip()}
         records = [row.after.record() for row in self.rows if row.after]
-        texts = {"remark": self.fields["remark"], "dnssec": self.fields["dnssec"] == SIGNED}
+        other_values = {"remark": self.fields["remark"], "dnssec": self.fields["dnssec"] == SIGNED}
         move = self.move.model_dump(mode="json") if self.move else None
         servers = {field: read_servers(self.fields[field]) for field in ("primaries", "secondaries")}
-        replaced = {*self.fields, "records"}
+        replaced_fields = {*self.fields, "records"}
         if not any(servers.values()):
-            replaced.add("tsig")  # a key without servers is not valid
-        untouched = self.zone.model_dump(mode="json", exclude=replaced)
-        return {**untouched, **values, **texts, **servers, "move": move, "records": records}
+            replaced_fields.add("tsig")  # a key without servers is not valid
+        untouched = self.zone.model_dump(mode="json", exclude=replaced_fields)
+        # `numbers` has all non-empty inputs. The entries after it replace those that are not numbers.
+        return {**untouched, **numbers, **other_values, **servers, "move": move, "records": records}
 
     def locate(self, problem: Problem) -> tuple[int, str] | None:
         """Row number and field of a problem in `document()`; None for problems of the zone itself."""
@@ -244,7 +250,7 @@ class ZoneDraft:
         return numbers[index], match["field"] or "name"
 
     def row_problems(self, number: int, error: DocumentError) -> list[Problem]:
-        """The problems of a row, with the names of its inputs."""
+        """The problems of one row. Their fields are the names of the row's inputs, such as `ttl`."""
         problems = []
         for problem in error.problems:
             row_number, field = self.locate(problem) or (None, "")
@@ -265,18 +271,19 @@ class ZoneDraft:
         return replace(problem, place=f"{record.name} {record.type}", field=field)
 
 
-def _meanings(zone: Zone) -> dict[int, Hashable]:
-    """Index of a record set → its meaning, independent of its notation. Invalid ones are left out."""
-    meanings: dict[int, Hashable] = {}
+def _parsed_values(zone: Zone) -> dict[int, Hashable]:
+    """The parsed name, type, TTL and data of each record set, by its index. Equal sets have equal values in any
+    notation. Invalid sets are left out."""
+    values: dict[int, Hashable] = {}
     for name, sets_by_type in zone.contents.sets.items():
         for type_, record_set in sets_by_type.items():
             index = int(record_set.field.removeprefix("records."))
-            meanings[index] = name, type_, record_set.ttl, frozenset(record_set.rdatas)
-    return meanings
+            values[index] = (name, type_, record_set.ttl, frozenset(record_set.rdatas))
+    return values
 
 
 def as_number(text: str) -> int | str:
-    """7200 for `7200`; other texts stay as they are."""
+    """Converts a text of digits to a number. Any other text is returned without the spaces around it."""
     text = text.strip()
     return int(text) if text.isascii() and text.isdigit() else text
 
@@ -284,10 +291,10 @@ def as_number(text: str) -> int | str:
 def relative(name: str, zone: str) -> str:
     """`www.example.com.` is `www` in example.com, and the zone itself is `@`. Other names do not change."""
     lowered = name.lower()
-    tail = f"{zone.lower()}."
-    if lowered == tail:
+    origin = f"{zone.lower()}."
+    if lowered == origin:
         return "@"
-    return name[: -len(f".{tail}")] if lowered.endswith(f".{tail}") else name
+    return name[: -len(f".{origin}")] if lowered.endswith(f".{origin}") else name
 
 
 def absolute(name: str, zone: str) -> str:

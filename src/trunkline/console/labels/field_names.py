@@ -1,4 +1,5 @@
-"""Changed fields in the user's language: in English with their names in files, in Chinese with their form labels."""
+"""Shows changed fields in the user's language. English uses the field names of configuration files, and Chinese uses
+the labels of the forms."""
 
 from __future__ import annotations
 
@@ -17,9 +18,10 @@ from trunkline.documents.reading.secret_values import HIDDEN
 FIELDS_WITH_FREE_KEYS = ("headers", "header_env")
 """Fields whose keys the user chooses."""
 
-_INPUTS: Mapping[tuple[str, str], Field] = {
+_FORM_FIELDS: Mapping[tuple[str, str], Field] = {
     (kind, field.name): field for kind, layout in LAYOUTS.items() for field in layout.fields
 }
+"""The fields of the forms, by kind and field name."""
 
 _CHOICES: Mapping[str, Mapping[Json, str]] = {
     "state": {code: state.label for code, state in BY_CODE.items()},
@@ -28,44 +30,55 @@ _CHOICES: Mapping[str, Mapping[Json, str]] = {
     "alert_events": setting_labels.EVENTS,
     "severity": {"warning": "Warning", "critical": "Critical"},
 }
+"""For fields with a fixed set of values: the label of each value."""
 
 
 def change_line(t: Translator, kind: str, change: FieldChange) -> str:
-    """`ttl 60 → 30`, `+ 地址池 North (权重 2)`."""
+    """One changed field as a line of text, such as `ttl 60 → 30` or `+ 地址池 North (权重 2)`."""
     translated = translated_change(t, kind, change)
     if change.before == change.after == HIDDEN:
         return f"{translated.field} {t('changed (hidden)')}"
     text = change_text(translated.field, translated.before, translated.after)
-    return f"{translated.field} {t('order changed')}" if text == f"{translated.field} order changed" else text
+    if text == f"{translated.field} order changed":
+        return f"{translated.field} {t('order changed')}"
+    return text
 
 
 def translated_change(t: Translator, kind: str, change: FieldChange) -> FieldChange:
-    """The change with its field and values translated. Names chosen by users stay, even if they equal a field name."""
+    """The change with its field and values translated. Names that users chose are not translated, even if they equal
+    the name of a field."""
     sides = change.before, change.after
     if t.language == "en" or (kind == "zone" and " " in change.field):  # the names of record sets have a space
         return change
-    first, _, rest = change.field.partition(".")
-    member, _, last = rest.rpartition(".")
+    # A path such as pools.North.weight has a top-level field, the name of a member, and a field of that member.
+    top_field, _, inner_path = change.field.partition(".")
+    member, _, last_field = inner_path.rpartition(".")
     has_mapping = any(isinstance(side, Mapping) for side in sides)
-    if not rest or kind == "settings":
+    if not inner_path or kind == "settings":
         title = field_title(t, kind, change.field)
-        name = first
-    elif first in FIELDS_WITH_FREE_KEYS or has_mapping:  # all of `rest` is one name, even if it contains dots
-        title = f"{field_title(t, kind, first)} {rest}"
-        name = ""
+        field_name = top_field
+    elif top_field in FIELDS_WITH_FREE_KEYS or has_mapping:  # `inner_path` is one name, even if it contains dots
+        title = f"{field_title(t, kind, top_field)} {inner_path}"
+        field_name = ""
     else:
-        title = " ".join(filter(None, (field_title(t, kind, first), member, FIELDS.get(last, last))))
-        name = last
+        title_parts = (field_title(t, kind, top_field), member, FIELDS.get(last_field, last_field))
+        title = " ".join(part for part in title_parts if part)
+        field_name = last_field
     is_added_or_removed = None in sides and any(isinstance(side, Mapping | list) for side in sides)
-    before, after = (side if is_added_or_removed and not side else _value(t, kind, name, side) for side in sides)
-    return FieldChange(title, before, after)
+
+    def translated(side: Json) -> Json:
+        if is_added_or_removed and not side:
+            return side  # stays empty, so that `change_text` shows + or -
+        return _translated_value(t, kind, field_name, side)
+
+    return FieldChange(title, translated(change.before), translated(change.after))
 
 
 def field_title(t: Translator, kind: str, path: str) -> str:
-    """The label of a top-level field or a setting; its name if it has no label."""
+    """The label of a top-level field or of a setting. Returns `path` itself in English, and if there is no label."""
     if t.language == "en":
         return path
-    if form_field := _INPUTS.get((kind, path)):
+    if form_field := _FORM_FIELDS.get((kind, path)):
         return t(form_field.label)
     labels = {**setting_labels.GROUPS, **setting_labels.LABELS} if kind == "settings" else {}
     title = FIELDS.get(path) or t(labels.get(path, "")) or path
@@ -73,19 +86,19 @@ def field_title(t: Translator, kind: str, path: str) -> str:
     return f"{field_title(t, kind, group)} {title}" if group and path in labels else title
 
 
-def _value(t: Translator, kind: str, name: str, value: Json) -> Json:
+def _translated_value(t: Translator, kind: str, name: str, value: Json) -> Json:
     if isinstance(value, Mapping):
         if name in FIELDS_WITH_FREE_KEYS or not value:
             return value
         labelled = {}
         for key, inner in value.items():
             label = field_title(t, kind, f"{name}.{key}") if kind == "settings" else FIELDS.get(key, key)
-            labelled[label] = _value(t, kind, key, inner)
+            labelled[label] = _translated_value(t, kind, key, inner)
         return labelled
     if value in (None, "", []):
         return t("none")
     if isinstance(value, list):
-        return [_value(t, kind, name, entry) for entry in value]
+        return [_translated_value(t, kind, name, entry) for entry in value]
     if isinstance(value, bool):
         return t("on" if value else "off")
     if value == HIDDEN:
@@ -94,5 +107,6 @@ def _value(t: Translator, kind: str, name: str, value: Json) -> Json:
         return policy_name(t, value)
     if name == "lines":
         return t.line(value)
-    choices = _CHOICES.get(name) or _INPUTS.get((kind, name), Field(name, "")).choices
+    form_field = _FORM_FIELDS.get((kind, name))
+    choices = _CHOICES.get(name) or (form_field.choices if form_field else {})
     return t(choices[value]) if value in choices else value

@@ -19,35 +19,37 @@ Values = Mapping[str, Json]
 
 @dataclass(frozen=True, slots=True)
 class Field:
-    """An input of a form.
-
-    `choices` is value → label. `documents` is the kind of the documents to choose from. The input is hidden unless it
-    `applies` to the form's content. With `only_new`, it appears only in the form of a new document.
-
-    `entry` is how a text is typed. `exact` keeps spaces at its ends, `escaped` also has `\\r` and `\\n` for line ends,
-    and `lines` has several lines.
-    """
+    """An input of a form."""
 
     name: str
     label: str
     hint: str = ""
     unit: str = ""
     choices: Mapping[Json, str] = field(default_factory=dict)
+    """The label of each value that can be chosen."""
     documents: str = ""
+    """If the input offers the names of documents: their kind."""
     applies: Callable[[Values], bool] = lambda values: True
+    """The input is shown only while this function returns true for the form's content."""
     only_new: bool = False
+    """Whether the input appears only in the form of a new document."""
     entry: Literal["plain", "exact", "escaped", "lines"] = "plain"
+    """How a text is typed. `exact` keeps the spaces at its ends. `escaped` does so too, and reads `\\r` and `\\n` as
+    line ends. `lines` is an input with several lines."""
 
 
 @dataclass(frozen=True, slots=True)
 class Layout:
-    """A form from top to bottom: the fields in `head`, a table of the references in the field named by `members`, the
-    fields in `first`, and the `others` under "More"."""
+    """The parts of a form, from top to bottom."""
 
     head: Sequence[Field]
+    """The inputs above the table of references."""
     members: str
+    """The field whose references are shown as a table; empty if the form has no table."""
     first: Sequence[Field]
+    """The inputs directly below the table."""
     others: Sequence[Field]
+    """The inputs under "More"."""
 
     @property
     def fields(self) -> tuple[Field, ...]:
@@ -304,4 +306,4 @@ DEFAULTS: Mapping[str, Values] = {
     "pool": {"type": "IPv4"},
     "monitor": {"protocol": "http", "interval": 10},
 }
-"""The initial content of a new document, where another value than the field's default is more useful."""
+"""The initial values in the form of a new document, for fields whose own default is less useful."""

@@ -7,7 +7,7 @@ from trunkline.console.labels import layout
 EVENTS = {**layout.EVENTS, "node_problem": "Node problem", "node_recovered": "Node problem solved"}
 
 OPTIONS = {"down": "It counts as down", "keep": "It keeps its last status"}
-"""Choice → label."""
+"""The labels of the values of the setting `tie`."""
 
 GROUPS = {
     "limits": "Reference limits",

@@ -1,4 +1,4 @@
-"""The move of a signed zone on its page: the form for the other provider, and the result of a check."""
+"""The parts of a zone's page for a move: the form for the other provider, the move's status, and a check's result."""
 
 from __future__ import annotations
 
@@ -17,24 +17,25 @@ from trunkline.results.diagnostics import MoveCheck
 from trunkline.results.security import MoveStatus
 
 
-async def ask_for_move(ctx: PageContext, zone: str, present: Move | None) -> Move | None:
-    """Opens the form; None if the user cancels. Only valid keys leave it, so a private key never gets into a draft."""
+async def ask_for_move(ctx: PageContext, zone: str, current_move: Move | None) -> Move | None:
+    """Opens the form and returns the move; None if the user cancels. The form validates the keys, so that a private key
+    that was pasted by mistake never gets into a draft."""
     t = ctx.t
 
     def draw(fields: Fields) -> Callable[[], Awaitable[Move | None]]:
         directions = {"in": t("From the other provider to trunkline"), "out": t("From trunkline to the other provider")}
-        direction = ui.select(directions, label=t("Direction"), value=present.direction if present else "in")
+        direction = ui.select(directions, label=t("Direction"), value=current_move.direction if current_move else "in")
         direction.classes("wide")
         nameservers = fields.text(
             "move.nameservers",
             t("Name servers of the other provider"),
-            value=", ".join(present.nameservers) if present else "",
+            value=", ".join(current_move.nameservers) if current_move else "",
             hint=t("Names or IP addresses, separated by commas."),
         )
         keys = fields.lines(
             "move",
             t("DNSKEY records of the other provider"),
-            value="\n".join(present.keys) if present else "",
+            value="\n".join(current_move.keys) if current_move else "",
             hint=t("Paste the output of dig or a .key file. If you leave this empty, the check shows the records."),
         )
 
@@ -60,7 +61,7 @@ def draw_move_status(t: Translator, move: MoveStatus) -> None:
 
 
 def draw_move_check(t: Translator, check: MoveCheck) -> None:
-    """Draws the records of the next step, the warnings, and what the servers have."""
+    """Draws the records for the next step, the warnings, and the records that the check found at the servers."""
     if check.records:
         with ui.element("div").classes("row"):
             records = ui.textarea(t("Records for this step"), value="\n".join(check.records))

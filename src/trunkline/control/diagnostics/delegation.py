@@ -1,6 +1,6 @@
 """Checks the delegation of a zone: the NS records of the parent zone, those of the zone, and each name server.
 
-Clients reach an access domain only if the delegation leads to our name servers.
+Clients reach an access domain only if the delegation leads to trunkline's name servers.
 """
 
 from __future__ import annotations
@@ -31,34 +31,44 @@ async def check_delegation(node: Node, name: str, lookup: parent_zone.Lookup) ->
     hosted by this node."""
     zone = parent_zone.hosted_zone(node.config, name)
     keys = parent_zone.keys_in_use(node.config, zone)
-    delegated, parent_problems = await _delegation_of_parent(zone, keys, lookup)
-    listed = tuple(listed_nameservers(zone))
-    server_names = sorted({*delegated, *listed})
+    parent_ns, parent_problems = await _delegation_of_parent(zone, keys, lookup)
+    zone_ns = tuple(listed_nameservers(zone))
+    server_names = sorted({*parent_ns, *zone_ns})
     servers = await asyncio.gather(*(_check_server(zone, server, lookup) for server in server_names))
-    problems = [*parent_problems, *_differences(delegated, listed)]
+    problems = [*parent_problems, *_differences(parent_ns, zone_ns)]
     problems += [
         Reason("nameserver", name=server.name, cause=server.reason) for server in servers if not server.in_order
     ]
-    reason = several(problems) if problems else Reason("delegation_complete", names=listed)
-    return Delegation(zone.name, not problems, str(reason), reason, tuple(sorted(delegated)), listed, tuple(servers))
+    reason = several(problems) if problems else Reason("delegation_complete", names=zone_ns)
+    return Delegation(
+        zone.name,
+        in_order=not problems,
+        because=str(reason),
+        reason=reason,
+        parent=tuple(sorted(parent_ns)),
+        own=zone_ns,
+        servers=tuple(servers),
+    )
 
 
 async def delegated_elsewhere(zone: Zone, lookup: parent_zone.Lookup) -> tuple[str, ...]:
-    """The name servers that the parent delegates to, if the zone's NS records have none of them; otherwise empty."""
-    delegated, _ = await _delegation_of_parent(zone, None, lookup)
+    """The name servers that the parent delegates to, if none of them is in the zone's own NS records. Otherwise the
+    result is empty."""
+    delegated, _ = await _delegation_of_parent(zone, keys=None, lookup=lookup)
     return tuple(sorted(delegated)) if delegated.isdisjoint(listed_nameservers(zone)) else ()
 
 
 async def _delegation_of_parent(
     zone: Zone, keys: ZoneKeys | None, lookup: parent_zone.Lookup
 ) -> tuple[frozenset[str], tuple[Reason, ...]]:
-    """The name servers that the parent zone delegates to, and the problems found."""
+    """The name servers that the parent zone delegates to, and the problems found. The first server of the parent that
+    gives a usable response decides."""
     origin = dns.name.from_text(zone.name)
     try:
-        parents = await lookup.parent_servers(origin)
+        parent_addresses = await lookup.parent_servers(origin)
     except (dns.exception.DNSException, OSError) as error:
         return frozenset(), (parent_zone.parent_not_found(error),)
-    for address in parents:
+    for address in parent_addresses:
         try:
             response = await lookup.query(address, origin, RdataType.NS)
         except (dns.exception.DNSException, OSError):
@@ -84,17 +94,17 @@ async def _ds_problems(
 
 
 def nameservers_in(response: dns.message.Message, origin: dns.name.Name) -> frozenset[str]:
-    """The NS targets: in the authority section of a referral, or in the answer section if the server has both zones."""
-    sections = [*response.answer, *response.authority]
-    return frozenset(
-        to_text(rdata.target)
-        for rrset in sections
-        if rrset.name == origin and rrset.rdtype is RdataType.NS
-        for rdata in rrset
-    )
+    """The name servers of the zone `origin` in a response. They are in the authority section of a referral, or in the
+    answer section if the server hosts both the parent and the zone."""
+    nameservers: set[str] = set()
+    for rrset in (*response.answer, *response.authority):
+        if rrset.name == origin and rrset.rdtype is RdataType.NS:
+            nameservers.update(to_text(rdata.target) for rdata in rrset)
+    return frozenset(nameservers)
 
 
 def _differences(delegated: frozenset[str], listed: Sequence[str]) -> list[Reason]:
+    """How the NS records that the parent has `delegated` to differ from those `listed` in the zone itself."""
     if not delegated or delegated == frozenset(listed):
         return []
     differences = {"parent_omits": set(listed) - delegated, "parent_adds": delegated - set(listed)}
@@ -115,8 +125,10 @@ async def _check_server(zone: Zone, server: str, lookup: parent_zone.Lookup) -> 
         if not response.flags & dns.flags.AA or not response.answer:
             reason = Reason("nameserver_not_authoritative", address=address, rcode=dns.rcode.to_text(response.rcode()))
             break
-        serial = response.answer[0][0].serial
-    return NameServer(server, addresses, reason.code == "nameserver_answers", str(reason), reason, serial)
+        soa_set = response.answer[0]
+        serial = soa_set[0].serial
+    is_in_order = reason.code == "nameserver_answers"
+    return NameServer(server, addresses, is_in_order, str(reason), reason, serial)
 
 
 async def addresses_of_server(zone: Zone, server: str, lookup: parent_zone.Lookup) -> tuple[str, ...]:
@@ -124,9 +136,9 @@ async def addresses_of_server(zone: Zone, server: str, lookup: parent_zone.Looku
     name = dns.name.from_text(server)
     record_sets = zone.contents.sets.get(name, {})
     addresses = []
-    for kind in (RdataType.A, RdataType.AAAA):
-        if kind in record_sets:
-            addresses += [rdata.to_text() for rdata in record_sets[kind].rdatas]
+    for type_ in (RdataType.A, RdataType.AAAA):
+        if type_ in record_sets:
+            addresses += [rdata.to_text() for rdata in record_sets[type_].rdatas]
     if not addresses:
         addresses = await lookup.addresses(name)
     return tuple(str(ip_address(address)) for address in addresses)

@@ -1,4 +1,4 @@
-"""The name servers of a zone's parent, and whether their DS records fit the zone's keys."""
+"""Queries the name servers of a zone's parent, and checks whether their DS records match the zone's keys."""
 
 from __future__ import annotations
 
@@ -33,15 +33,15 @@ from trunkline.results.diagnostics import ParentDs
 from trunkline.runtime.threads import off_loop
 
 QUERY_TIMEOUT = 3.0
-"""Seconds for one query."""
+"""The timeout of one query, in seconds."""
 
 DEFAULT_DS_TTL = 86_400
-"""The TTL of a DS record that the parent has deleted, if the real TTL is unknown. Most parents use this value."""
+"""The TTL to assume for a DS record that the parent has already deleted. Most parents use this value."""
 
 
 @dataclass(frozen=True)
 class Lookup:
-    """Looks up addresses and queries servers, all at `port`."""
+    """Looks up addresses and queries servers. `port` is the port of all servers, including `resolver`."""
 
     resolver: str | None = None
     """The IP address of the resolver; by default the system's resolver is used."""
@@ -59,16 +59,18 @@ class Lookup:
         return resolver
 
     async def addresses(self, name: dns.name.Name) -> list[str]:
+        """The IPv4 and IPv6 addresses of a name, from the resolver. Failed lookups add no addresses."""
         addresses: list[str] = []
-        for kind in (RdataType.A, RdataType.AAAA):
+        for type_ in (RdataType.A, RdataType.AAAA):
             with suppress(dns.exception.DNSException, OSError):
-                addresses += [rdata.address for rdata in await self._resolver.resolve(name, kind)]
+                addresses += [rdata.address for rdata in await self._resolver.resolve(name, type_)]
         return addresses
 
     async def query(
-        self, address: str, name: dns.name.Name, kind: RdataType, *, signed: bool = False
+        self, address: str, name: dns.name.Name, type_: RdataType, *, signed: bool = False
     ) -> dns.message.Message:
-        query = dns.message.make_query(name, kind, use_edns=0, want_dnssec=signed)
+        """Sends a non-recursive query to the server at `address`. With `signed`, it asks for DNSSEC records too."""
+        query = dns.message.make_query(name, type_, use_edns=0, want_dnssec=signed)
         query.flags &= ~dns.flags.RD
         response, _ = await dns.asyncquery.udp_with_fallback(query, address, QUERY_TIMEOUT, self.port)
         return response
@@ -96,14 +98,23 @@ async def check_parent_ds(node: Node, name: str, lookup: Lookup) -> ParentDs:
     zone = hosted_zone(node.config, name)
     ds_sets = await parent_ds(name, lookup)
     if isinstance(ds_sets, Reason):
-        return ParentDs(name, False, str(ds_sets), ds_sets)
+        return ParentDs(name, in_order=False, because=str(ds_sets), reason=ds_sets)
     config = node.config
     keys = keys_in_use(node.config, zone)
     accepted, reason = judge(ds_sets, keys)
     step = await off_loop(lambda: signing_step(zone, keys, config, time.time(), ds_sets), len(config.access_domains))
-    texts = sorted({rdata.to_text() for rdatas in ds_sets for rdata in rdatas})
-    ttl = max((rdatas.ttl for rdatas in ds_sets if rdatas), default=None)
-    return ParentDs(name, accepted, str(reason), reason, tuple(texts), ttl, str(step), step)
+    ds_texts = sorted({rdata.to_text() for ds_set in ds_sets for rdata in ds_set})
+    ttl = max((ds_set.ttl for ds_set in ds_sets if ds_set), default=None)
+    return ParentDs(
+        name,
+        in_order=accepted,
+        because=str(reason),
+        reason=reason,
+        ds=tuple(ds_texts),
+        ttl=ttl,
+        next=str(step),
+        next_reason=step,
+    )
 
 
 def hosted_zone(config: Config, name: str) -> Zone:
@@ -120,7 +131,7 @@ def keys_in_use(config: Config, zone: Zone) -> ZoneKeys | None:
 
 
 async def parent_ds(name: str, lookup: Lookup) -> list[dns.rdataset.Rdataset] | Reason:
-    """The DS records at each server of the parent zone that answers. If no server answers, the reason."""
+    """The DS records at each server of the parent zone that answers. Returns a reason instead if no server answers."""
     try:
         servers = await lookup.parent_servers(dns.name.from_text(name))
     except (dns.exception.DNSException, OSError) as error:
@@ -146,15 +157,16 @@ async def query_ds(name: str, address: str, lookup: Lookup) -> dns.rdataset.Rdat
 def judge(ds_sets: Sequence[dns.rdataset.Rdataset], keys: ZoneKeys | None) -> tuple[bool, Reason]:
     """Whether validating resolvers accept the zone's answers with these DS records, and why.
 
-    `ds_sets` has the DS records of each server of the parent zone. The zone is signed with `keys`.
+    `ds_sets` has the DS records of each server of the parent zone. `keys` sign the zone; None means it is unsigned.
     """
     if keys is None:
         has_ds = any(ds_sets)
         return not has_ds, Reason("parent_with_ds" if has_ds else "parent_without_ds")
-    for rdatas in ds_sets:
-        if rdatas and not any(fits(keys, rdata) for rdata in rdatas):
+    for ds_set in ds_sets:
+        if ds_set and not any(fits(keys, rdata) for rdata in ds_set):
             return False, Reason("parent_with_other_ds", name=keys.name)
-    tags = tuple(str(key.tag) for key in keys.keys if any(has_ds_of(rdatas, keys, key) for rdatas in ds_sets))
+    keys_with_ds = [key for key in keys.keys if any(has_ds_of(ds_set, keys, key) for ds_set in ds_sets)]
+    tags = tuple(str(key.tag) for key in keys_with_ds)
     reason = Reason("parent_has_ds", tags=tags) if tags else Reason("parent_lacks_ds")
     return True, reason
 
@@ -164,38 +176,40 @@ def signing_step(
 ) -> Reason:
     """The next step in signing the zone or in rolling its key.
 
-    `ds_sets` has the DS records of each server of the parent zone, if these were queried. Steps that the parent zone
-    has already taken are then skipped.
+    `ds_sets` has the DS records of each server of the parent zone, or is empty if the parent was not queried. Steps
+    that these records show to be done are skipped.
     """
     if keys is None:
         return Reason("signing_begins" if zone.dnssec else "not_signed")
     if zone.move:
         return Reason("move_check", name=zone.name)
-    old = keys.keys[:-1]
-    new = keys.newest
-    if old and old[0].ends:
-        return Reason("key_ends", tag=old[0].tag, at=old[0].ends)
-    if ds_sets and all(has_ds_of(rdatas, keys, new) for rdatas in ds_sets):
+    old_key = keys.keys[0] if len(keys.keys) > 1 else None
+    new_key = keys.newest
+    if old_key and old_key.ends:
+        return Reason("key_ends", tag=old_key.tag, at=old_key.ends)
+    if ds_sets and all(has_ds_of(ds_set, keys, new_key) for ds_set in ds_sets):
         return _after_new_ds(zone, keys, ds_sets)
     usable_from = ds_from(keys, zone, config)
     if usable_from > now:
-        return Reason("new_ds_too_early" if old else "ds_too_early", tag=new.tag, at=usable_from)
-    if old and (not ds_sets or any(ds_sets)):
-        return Reason("replace_ds", old=old[0].tag, new=new.tag, name=zone.name)
-    return Reason("publish_ds", tag=new.tag)
+        return Reason("new_ds_too_early" if old_key else "ds_too_early", tag=new_key.tag, at=usable_from)
+    was_parent_queried = bool(ds_sets)
+    parent_may_have_ds = not was_parent_queried or any(ds_sets)
+    if old_key and parent_may_have_ds:
+        return Reason("replace_ds", old=old_key.tag, new=new_key.tag, name=zone.name)
+    return Reason("publish_ds", tag=new_key.tag)
 
 
 def _after_new_ds(zone: Zone, keys: ZoneKeys, ds_sets: Sequence[dns.rdataset.Rdataset]) -> Reason:
     """The next step when all servers of the parent have the DS record of the newest key."""
-    old = keys.keys[:-1]
-    if not old:
+    if len(keys.keys) == 1:
         return Reason("nothing_to_do")
-    if any(has_ds_of(rdatas, keys, old[0]) for rdatas in ds_sets):
-        return Reason("delete_old_ds", tag=old[0].tag, name=zone.name)
+    old_key = keys.keys[0]
+    if any(has_ds_of(ds_set, keys, old_key) for ds_set in ds_sets):
+        return Reason("delete_old_ds", tag=old_key.tag, name=zone.name)
     return Reason("retire_key", name=zone.name)
 
 
-def has_ds_of(rdatas: dns.rdataset.Rdataset, keys: ZoneKeys, key: SigningKey) -> bool:
-    """Whether the DS record of this key is among these records."""
+def has_ds_of(ds_set: dns.rdataset.Rdataset, keys: ZoneKeys, key: SigningKey) -> bool:
+    """Whether `ds_set` has the DS record of `key`, which is one of the zone's `keys`."""
     single_key = keys.model_copy(update={"keys": (key,)})
-    return any(fits(single_key, rdata) for rdata in rdatas)
+    return any(fits(single_key, rdata) for rdata in ds_set)

@@ -1,4 +1,5 @@
-"""The check of a move: queries the servers, and says what they have, what resolvers make of it, and the next step."""
+"""The check of a move. It queries all servers, and reports their records, whether validating resolvers accept the
+zone, and the next step."""
 
 from __future__ import annotations
 
@@ -33,9 +34,10 @@ class CheckedMove(NamedTuple):
 
 
 async def check_move(node: Node, name: str, lookup: parent_zone.Lookup, *, stores: bool) -> CheckedMove:
-    """`stores` says that the caller submits the change; otherwise no wait begins, and the result says so.
+    """Checks the move of the zone `name`.
 
-    Raises NotFound for an unknown zone, and DocumentError if it does not move.
+    Pass `stores=True` if the caller will submit the returned change. Without that change no wait begins, and the result
+    has a warning that says so. Raises NotFound for an unknown zone, and DocumentError if the zone is not moving.
     """
     config = node.config
     zone = parent_zone.hosted_zone(config, name)
@@ -43,18 +45,19 @@ async def check_move(node: Node, name: str, lookup: parent_zone.Lookup, *, store
     if zone.move is None:
         raise _refusal(name, Reason("not_moving"))
     if keys is None:
-        return CheckedMove(_without_step(name, Reason("signing_begins")))
+        return CheckedMove(_failed_check(name, Reason("signing_begins")))
     observed = await observe(zone, zone.move, lookup)
     if isinstance(observed, Reason):
-        return CheckedMove(_without_step(name, observed))
+        return CheckedMove(_failed_check(name, observed))
     zone_ttl = await off_loop(lambda: longest_ttl(zone, config), len(config.access_domains))
     now = time.time()
     situation = Situation(zone, zone.move, keys, observed)
-    before = progress_of(zone.move, keys.move, now)
-    progress = advance(situation, before, Timing(now, zone_ttl, rollout_seconds(config)))
-    has_new_wait = (progress.ready, progress.drained) != (before.ready, before.drained)
+    old_progress = progress_of(zone.move, keys.move, now)
+    progress = advance(situation, old_progress, Timing(now, zone_ttl, rollout_seconds(config)))
+    has_new_wait = (progress.ready, progress.drained) != (old_progress.ready, old_progress.drained)
     result = describe(situation, progress, now, is_wait_stored=stores or not has_new_wait)
-    return CheckedMove(result, _store_progress(zone, keys, progress) if progress != keys.move else None)
+    change = _store_progress(zone, keys, progress) if progress != keys.move else None
+    return CheckedMove(result, change)
 
 
 def describe(situation: Situation, progress: MoveProgress, now: float, *, is_wait_stored: bool = True) -> ParentDs:
@@ -64,11 +67,25 @@ def describe(situation: Situation, progress: MoveProgress, now: float, *, is_wai
     warnings = list(_warnings(situation, progress, now))
     if step.wait_until is not None and not is_wait_stored:
         warnings.append(Reason("move_wait_not_stored", name=situation.zone.name))
-    move = MoveCheck(step.records, step.wait_until, _notes(_observations(situation)), _notes(warnings))
+    move = MoveCheck(
+        records=step.records,
+        wait_until=step.wait_until,
+        observed=_notes(_observations(situation)),
+        warnings=_notes(warnings),
+    )
     ds_texts = tuple(sorted(ds_text(ds).lower() for ds in situation.ds_records))
     ds_ttl = max((parent.ds_ttl for parent in situation.observed.parents if parent.ds), default=None)
-    name = situation.zone.name
-    return ParentDs(name, accepted, str(verdict), verdict, ds_texts, ds_ttl, str(step.reason), step.reason, move)
+    return ParentDs(
+        situation.zone.name,
+        in_order=accepted,
+        because=str(verdict),
+        reason=verdict,
+        ds=ds_texts,
+        ttl=ds_ttl,
+        next=str(step.reason),
+        next_reason=step.reason,
+        move=move,
+    )
 
 
 def _judge(situation: Situation, progress: MoveProgress, now: float) -> tuple[bool, Reason]:
@@ -85,17 +102,20 @@ def _judge(situation: Situation, progress: MoveProgress, now: float) -> tuple[bo
 
 
 def _observations(situation: Situation) -> Iterator[Reason]:
-    """What the servers have. Servers that agree share a sentence."""
+    """Describes the NS, DS and DNSKEY records at the servers. Servers with the same records share one sentence."""
     parents = situation.observed.parents
-    for nameservers, ttl in dict.fromkeys((parent.nameservers, parent.ns_ttl) for parent in parents):
+    distinct_ns_sets = dict.fromkeys((parent.nameservers, parent.ns_ttl) for parent in parents)
+    for nameservers, ttl in distinct_ns_sets:
         if nameservers:
             yield Reason("move_seen_ns", names=tuple(sorted(nameservers)), ttl=ttl)
         else:
             yield Reason("parent_without_ns", name=situation.zone.name)
-    for ds_records, ttl in dict.fromkeys((parent.ds, parent.ds_ttl) for parent in parents if parent.ds):
+    distinct_ds_sets = dict.fromkeys((parent.ds, parent.ds_ttl) for parent in parents if parent.ds)
+    for ds_records, ttl in distinct_ds_sets:
         yield Reason("move_seen_ds", tags=_ds_tags(ds_records), ttl=ttl)
     servers = situation.observed.provider.answering
-    for keys, ttl in dict.fromkeys((server.keys, server.dnskey_ttl) for server in servers if server.keys):
+    distinct_key_sets = dict.fromkeys((server.keys, server.dnskey_ttl) for server in servers if server.keys)
+    for keys, ttl in distinct_key_sets:
         names = names_of([server for server in servers if (server.keys, server.dnskey_ttl) == (keys, ttl)])
         yield Reason("move_seen_keys", names=names, tags=_tags(keys), ttl=ttl)
 
@@ -117,18 +137,18 @@ def _warnings(situation: Situation, progress: MoveProgress, now: float) -> Itera
 
 
 def _store_progress(zone: Zone, keys: ZoneKeys, progress: MoveProgress) -> Change:
-    def derive(present: Config) -> Draft:
-        present_zone = parent_zone.hosted_zone(present, zone.name)
-        present_keys = present.zone_keys.get(zone.name)
-        if present_zone.move != zone.move or present_keys is None or present_keys.newest.tag != keys.newest.tag:
+    def derive(current_config: Config) -> Draft:
+        current_zone = parent_zone.hosted_zone(current_config, zone.name)
+        current_keys = current_config.zone_keys.get(zone.name)
+        if current_zone.move != zone.move or current_keys is None or current_keys.newest.tag != keys.newest.tag:
             raise _refusal(zone.name, Reason("keys_changed"))
-        return Draft(put=[present_keys.model_copy(update={"move": progress})])
+        return Draft(put=[current_keys.model_copy(update={"move": progress})])
 
     return Change(derive, reason="progress of a move")
 
 
-def _without_step(name: str, reason: Reason) -> ParentDs:
-    return ParentDs(name, False, str(reason), reason)
+def _failed_check(name: str, reason: Reason) -> ParentDs:
+    return ParentDs(name, in_order=False, because=str(reason), reason=reason)
 
 
 def _notes(reasons: Iterable[Reason]) -> tuple[MoveNote, ...]:
@@ -140,7 +160,7 @@ def _tags(keys: Collection[PublicKey]) -> tuple[str, ...]:
 
 
 def _ds_tags(ds_records: Collection[bytes]) -> tuple[str, ...]:
-    tags = {int.from_bytes(ds[:2]) for ds in ds_records}
+    tags = {int.from_bytes(ds[:2]) for ds in ds_records}  # the data of a DS record begins with the key tag
     return tuple(map(str, sorted(tags)))
 
 

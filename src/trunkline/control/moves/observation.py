@@ -1,4 +1,4 @@
-"""Queries the servers that take part in a move: those of the parent zone, of the other provider, and the zone's own."""
+"""Queries the name servers that take part in a move: the parent zone's, the other provider's, and trunkline's nodes."""
 
 from __future__ import annotations
 
@@ -32,9 +32,10 @@ _APEX_TYPES = (RdataType.DNSKEY, RdataType.SOA, RdataType.NS, RdataType.CDS, Rda
 
 @dataclass(frozen=True)
 class ParentServer:
-    """What one server of the parent zone has for the zone. `ds` has the data of its DS records."""
+    """The records that one server of the parent zone has for the moving zone."""
 
     ds: frozenset[bytes]
+    """The data of the DS records, in wire format."""
     ds_ttl: int
     nameservers: frozenset[str]
     ns_ttl: int
@@ -44,14 +45,14 @@ class ParentServer:
 
 @dataclass(frozen=True)
 class ZoneServer:
-    """What one address of a name server has at the zone's apex."""
+    """The records at the zone's apex, as one IP address of a name server returns them."""
 
     name: str
     keys: frozenset[PublicKey]
     entry_keys: frozenset[PublicKey]
-    """The keys with a valid signature of the DNSKEY records. The parent needs the DS record of one of them."""
+    """The keys that have validly signed the DNSKEY set. The parent needs the DS record of one of these keys."""
     signing_keys: frozenset[PublicKey]
-    """The keys with a valid signature of the SOA record."""
+    """The keys that have validly signed the SOA record, and so presumably sign all other records."""
     dnskey_ttl: int
     ns_ttl: int
     soa_ttl: int
@@ -61,23 +62,28 @@ class ZoneServer:
 
 @dataclass(frozen=True)
 class Servers:
-    """The name servers of one provider. `silent` has the reason for each one that has answered at no address."""
+    """The name servers of one provider."""
 
     answering: Sequence[ZoneServer] = ()
+    """One entry for each IP address that has answered."""
     silent: Mapping[str, Reason] = field(default_factory=dict)
+    """The name servers that have not answered at any of their addresses, each with the reason."""
 
 
 @dataclass(frozen=True)
 class Observation:
-    """`parents` has the servers of the parent zone that answer, at least one. `nodes` is empty for a move out."""
+    """The answers of all servers in one check."""
 
     parents: Sequence[ParentServer]
+    """The servers of the parent zone that have answered; never empty."""
     provider: Servers
+    """The other provider's name servers."""
     nodes: Servers
+    """trunkline's name servers. They are queried only if the zone moves to trunkline."""
 
 
 async def observe(zone: Zone, move: Move, lookup: Lookup) -> Observation | Reason:
-    """Queries all servers. If no server of the parent zone answers, the reason."""
+    """Queries all servers. Returns a reason instead if no server of the parent zone is found or answers."""
     try:
         parent_addresses = await lookup.parent_servers(parse_name(zone.name))
     except (dns.exception.DNSException, OSError) as error:
@@ -98,7 +104,7 @@ def node_names(zone: Zone, move: Move) -> list[str]:
 
 
 async def _query_parent(zone: Zone, move: Move, address: str, lookup: Lookup) -> ParentServer | None:
-    """None if the server does not answer, or returns an error."""
+    """Queries a server of the parent zone for the NS and DS records. None if it does not answer or returns an error."""
     origin = parse_name(zone.name)
     try:
         referral = await lookup.query(address, origin, RdataType.NS)
@@ -110,7 +116,13 @@ async def _query_parent(zone: Zone, move: Move, address: str, lookup: Lookup) ->
     nameservers = nameservers_in(referral, origin)
     of_provider = [name for name in nameservers if await _is_of_provider(name, referral, move, lookup)]
     ns_ttls = [rrset.ttl for rrset in (*referral.answer, *referral.authority) if rrset.rdtype is RdataType.NS]
-    return ParentServer(_data_of(ds_set), ds_set.ttl, nameservers, max(ns_ttls, default=0), frozenset(of_provider))
+    return ParentServer(
+        ds=_data_of(ds_set),
+        ds_ttl=ds_set.ttl,
+        nameservers=nameservers,
+        ns_ttl=max(ns_ttls, default=0),
+        of_provider=frozenset(of_provider),
+    )
 
 
 async def _is_of_provider(name: str, referral: dns.message.Message, move: Move, lookup: Lookup) -> bool:
@@ -118,7 +130,7 @@ async def _is_of_provider(name: str, referral: dns.message.Message, move: Move, 
     if name in move.nameservers:
         return True
     if all(endpoint_type(server) == "domain" for server in move.nameservers):
-        return False
+        return False  # the move lists no IP addresses to compare with
     host = parse_name(name)
     address_types = (RdataType.A, RdataType.AAAA)
     glue_sets = [rrset for rrset in referral.additional if rrset.name == host and rrset.rdtype in address_types]
@@ -128,7 +140,8 @@ async def _is_of_provider(name: str, referral: dns.message.Message, move: Move, 
 
 
 async def _query_servers(zone: Zone, names: Sequence[str], lookup: Lookup) -> Servers:
-    """One address that answers is enough for a name server, because this node may have no IPv6."""
+    """Queries each address of these name servers. A server counts as silent only if none of its addresses answers,
+    because this node may lack IPv6."""
     results_by_name = await asyncio.gather(*(_query_server(zone, name, lookup) for name in names))
     answering: list[ZoneServer] = []
     silent = {}
@@ -190,7 +203,8 @@ def _zone_server(name: str, answers: Mapping[RdataType, _Answer]) -> ZoneServer:
 
 
 def _signers(answer: _Answer, dnskeys: dns.rrset.RRset) -> frozenset[PublicKey]:
-    """The keys that have a valid signature of an answer. Their number is limited, so that the work is too."""
+    """The keys among `dnskeys` that have validly signed the answer. Only a limited number of keys and signatures is
+    tried, so that a server cannot cause unbounded work."""
     warnings.filterwarnings("ignore", "DSA is deprecated")  # the import would print it in the log
     import dns.dnssec  # large, and only needed here
 

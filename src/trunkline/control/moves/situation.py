@@ -17,7 +17,10 @@ from trunkline.documents.zones.zone import Zone
 
 @dataclass(frozen=True)
 class Situation:
-    """A moving zone with its keys, and what its servers have answered. The *target* is the side that it moves to."""
+    """A moving zone with its keys, and what its servers have answered.
+
+    A move has two *sides*: trunkline's nodes, and the other provider. The *target* is the side that the zone moves to.
+    """
 
     zone: Zone
     move: Move
@@ -30,7 +33,7 @@ class Situation:
 
     @property
     def own_key(self) -> PublicKey:
-        """The key that the other provider and the parent get. It signs every record, even beside an old key."""
+        """The newest key, which the other provider and the parent get. It signs every record, even during a roll."""
         return self.keys.newest.public_key
 
     @cached_property
@@ -39,7 +42,7 @@ class Situation:
 
     @cached_property
     def published_keys(self) -> frozenset[PublicKey]:
-        """The keys that the nodes publish for the other provider."""
+        """The other provider's keys that the nodes publish."""
         return frozenset(other_keys(self.zone, self.keys))
 
     @cached_property
@@ -55,7 +58,7 @@ class Situation:
 
     @property
     def has_begun(self) -> bool:
-        """Whether a server of the parent lists a name server of the target."""
+        """Whether the change of the delegation has begun: a server of the parent lists a name server of the target."""
         return any(map(self._targets_at, self.observed.parents))
 
     @property
@@ -68,18 +71,20 @@ class Situation:
         return self._nodes_at(parent) if self.is_inward else parent.of_provider
 
     def _nodes_at(self, parent: ParentServer) -> frozenset[str]:
-        """The name servers in a delegation that are nodes. In a move out, the zone may not list them any more."""
-        others = parent.nameservers - parent.of_provider
-        return others.intersection(self.target_nameservers) if self.is_inward else others
+        """The name servers in a delegation that are nodes. In a move out, these are all that are not the provider's,
+        because the zone's own NS records may no longer list the nodes."""
+        other_servers = parent.nameservers - parent.of_provider
+        return other_servers.intersection(self.target_nameservers) if self.is_inward else other_servers
 
     # The DNSKEY records
 
     @cached_property
     def unpublished_keys(self) -> list[PublicKey]:
         """The keys that the other provider signs records with, or is about to, and that the nodes do not publish."""
-        signing = {key for server in self.observed.provider.answering for key in server.signing_keys}
-        needed = {key for key in self.provider_keys if key in signing or not key.flags & ENTRY_POINT}
-        return sorted(needed - self.published_keys)
+        signing_keys = {key for server in self.observed.provider.answering for key in server.signing_keys}
+        # A key without the entry point flag is a zone signing key. If it does not sign yet, it may soon do so.
+        needed_keys = {key for key in self.provider_keys if key in signing_keys or not key.flags & ENTRY_POINT}
+        return sorted(needed_keys - self.published_keys)
 
     @cached_property
     def servers_without_own_key(self) -> tuple[str, ...]:
@@ -90,7 +95,7 @@ class Situation:
 
     @cached_property
     def ds_records(self) -> frozenset[bytes]:
-        """The DS records at any server of the parent. Without one, resolvers do not validate the zone."""
+        """The DS records that any server of the parent has. If there are none, resolvers do not validate the zone."""
         return frozenset(ds for parent in self.observed.parents for ds in parent.ds)
 
     def is_own(self, ds: bytes) -> bool:
@@ -102,18 +107,19 @@ class Situation:
         return any(key.matches(text_to_wire(self.zone.name), ds) for key in keys)
 
     def missing_ds(self, *, of_nodes: bool, of_provider: bool) -> list[bytes]:
-        """The DS records that a server of the parent lacks, for these sides.
+        """The DS records that have to be added at the parent for the nodes, for the other provider, or for both.
 
-        All have the strongest digest type at the parent, because resolvers may ignore the weaker ones (RFC 4509
-        section 3).
+        They use the strongest digest type that the parent has, and at least SHA-256, because resolvers may ignore
+        records with weaker digests (RFC 4509 section 3).
         """
         digest_type = max(SHA256, _strongest_digest(self.ds_records))
-        sides = [frozenset({self.own_key})] if of_nodes else []
+        # Every server of the parent needs a DS record for at least one key of each of these sets.
+        key_sets = [frozenset({self.own_key})] if of_nodes else []
         if of_provider:
-            sides += [server.entry_keys for server in self.observed.provider.answering if server.entry_keys]
+            key_sets += [server.entry_keys for server in self.observed.provider.answering if server.entry_keys]
         origin = text_to_wire(self.zone.name)
         missing = set()
-        for keys in sides:
+        for keys in key_sets:
             candidates = {key.ds(origin, digest_type) or b"" for key in keys}
             if any(candidates.isdisjoint(parent.ds) for parent in self.observed.parents):
                 preferred = max(keys, key=self._suitability_for_ds)
@@ -121,29 +127,32 @@ class Situation:
         return sorted(missing)
 
     def _suitability_for_ds(self, key: PublicKey) -> tuple[bool, int, PublicKey]:
+        """A sort key that prefers a key with a DS record of any digest type, and then one with the entry point flag."""
         has_ds = any(self.fits(ds, [key]) for ds in self.ds_records)
         return has_ds, key.flags & ENTRY_POINT, key
 
     @property
     def are_nodes_rejected(self) -> bool:
-        """Whether the parent delegates to the nodes with DS records by which resolvers reject their answers."""
+        """Whether the parent delegates to the nodes, but its DS records make resolvers reject their answers."""
         return any(self._nodes_at(parent) and self._rejects(parent, self.own_keys) for parent in self.observed.parents)
 
     @property
     def is_provider_rejected(self) -> bool:
-        """Whether the parent delegates to the other provider with DS records by which resolvers reject its answers."""
+        """Whether the parent delegates to the other provider, but its DS records make resolvers reject the provider's
+        answers."""
         servers = self.observed.provider.answering
         parents = [parent for parent in self.observed.parents if parent.of_provider]
         return any(self._rejects(parent, server.entry_keys) for parent in parents for server in servers)
 
     def _rejects(self, parent: ParentServer, entry_keys: Collection[PublicKey]) -> bool:
+        """Whether this parent server has DS records, but none with its strongest digest type fits these keys."""
         strongest = _strongest_digest(parent.ds)
-        used = [ds for ds in parent.ds if digest_type_of(ds) == strongest]
-        return bool(used) and not any(self.fits(ds, entry_keys) for ds in used)
+        strongest_ds = [ds for ds in parent.ds if digest_type_of(ds) == strongest]
+        return bool(strongest_ds) and not any(self.fits(ds, entry_keys) for ds in strongest_ds)
 
     def servers_dropping_own_ds(self) -> Iterator[ZoneServer]:
-        """The other provider's servers whose CDS or CDNSKEY records ask the parent for DS records without the zone's
-        own (RFC 7344 section 4.1)."""
+        """The other provider's servers whose CDS or CDNSKEY records omit the zone's own key. Such records ask the
+        parent to delete the DS record of that key (RFC 7344 section 4.1)."""
         for server in self.observed.provider.answering:
             cds_drops = server.cds and not any(map(self.is_own, server.cds))
             cdnskey_drops = server.cdnskeys and self.own_keys.isdisjoint(server.cdnskeys)
@@ -152,10 +161,11 @@ class Situation:
 
 
 def names_of(servers: Sequence[ZoneServer]) -> tuple[str, ...]:
-    """The names of these servers, each once."""
+    """The names of these servers, without duplicates."""
     return tuple(dict.fromkeys(server.name for server in servers))
 
 
 def _strongest_digest(ds_records: Collection[bytes]) -> int:
-    """The strongest known digest type among DS records; 0 if they have none."""
-    return max(DIGESTS.keys() & set(map(digest_type_of, ds_records)), default=0)
+    """The strongest known digest type among DS records; 0 if none of them has a known type."""
+    digest_types = {digest_type_of(ds) for ds in ds_records}
+    return max(digest_types & DIGESTS.keys(), default=0)

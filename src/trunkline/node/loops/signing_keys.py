@@ -23,11 +23,14 @@ MIN_DELAY = 1.0
 
 
 MAX_NAMED_ZONES = 3
-"""Zones that a problem names."""
+"""The maximum number of zones that a problem lists by name."""
 
 
 class _Settled(NamedTuple):
-    """Zones and keys for which nothing is due before `until` (seconds since the epoch; None: never)."""
+    """A result of the schedule that stays valid while `zones` and `keys` are unchanged, up to the time `until`.
+
+    `until` is in seconds since the epoch, or None if no work will become due.
+    """
 
     zones: Mapping[str, Zone]
     keys: Mapping[str, ZoneKeys]
@@ -45,7 +48,8 @@ class _Settled(NamedTuple):
 
 
 class SigningKeys(Loop):
-    """Computes the schedule only after a change of zones or keys, and when something is due."""
+    """The loop that maintains signing keys. It computes the schedule only after a change of zones or keys, and when
+    work is due."""
 
     name = "signing_keys"
     triggers = frozenset({Trigger.DOCUMENTS})
@@ -95,9 +99,9 @@ def new_key(now: float, others: Collection[SigningKey] = ()) -> SigningKey:
 def _overdue_moves(zones: Sequence[str]) -> list[Finding]:
     if not zones:
         return []
-    named = tuple(zones[:MAX_NAMED_ZONES])
-    more = len(zones) - len(named)
-    reason = Reason("move_overdue", names=named, more=more or None, days=MAX_MOVE_DAYS, name=zones[0])
+    listed_zones = tuple(zones[:MAX_NAMED_ZONES])
+    unlisted_count = len(zones) - len(listed_zones)
+    reason = Reason("move_overdue", names=listed_zones, more=unlisted_count or None, days=MAX_MOVE_DAYS, name=zones[0])
     return [Finding(MOVE_OVERDUE, reason, zones)]
 
 
