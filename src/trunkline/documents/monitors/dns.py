@@ -71,34 +71,35 @@ class DnsMonitor(PortMonitor):
         query = dns.message.make_query(
             self.query_name, self.query_type, id=token, flags=flags, use_edns=0, payload=UDP_SIZE
         )
-        return UdpRequest(partial(self.judge, query), query.to_wire())
+        return UdpRequest(judge=partial(self.judge, query), payload=query.to_wire())
 
     def judge(self, query: dns.message.Message, reply: UdpReply) -> CheckResult:
         """The response code must match, and the answer must contain the expected record if one is given."""
         if reply.payload is None or reply.latency is None:
             return CheckResult(False, Reason("no_answer", seconds=self.timeout))
         try:
-            answer = dns.message.from_wire(reply.payload, ignore_trailing=True)
+            response = dns.message.from_wire(reply.payload, ignore_trailing=True)
         except dns.exception.DNSException as error:
             return CheckResult(False, Reason("not_dns", error=str(error)))
-        if not query.is_response(answer):
+        if not query.is_response(response):
             return CheckResult(False, Reason("dns_other_question"))
-        code = dns.rcode.to_text(answer.rcode())
-        if code != self.rcode:
-            return CheckResult(False, Reason("dns_rcode", rcode=code, expected=self.rcode))
+        rcode = dns.rcode.to_text(response.rcode())
+        if rcode != self.rcode:
+            return CheckResult(False, Reason("dns_rcode", rcode=rcode, expected=self.rcode))
         type_ = dns.rdatatype.from_text(self.query_type)
-        records = [rdata for record_set in answer.answer if record_set.rdtype == type_ for rdata in record_set]
+        records = [rdata for record_set in response.answer if record_set.rdtype == type_ for rdata in record_set]
         if not self._has_expected(records):
-            truncated = "TC" if answer.flags & dns.flags.TC else None
-            reason = Reason("dns_answer", rcode=code, count=len(records), expected=self.answer, truncated=truncated)
+            truncated = "TC" if response.flags & dns.flags.TC else None
+            reason = Reason("dns_answer", rcode=rcode, count=len(records), expected=self.answer, truncated=truncated)
             return CheckResult(False, reason)
-        return CheckResult(True, Reason("dns_ok", rcode=code, milliseconds=round_milliseconds(reply.latency)))
+        return CheckResult(True, Reason("dns_ok", rcode=rcode, milliseconds=round_milliseconds(reply.latency)))
 
     def _has_expected(self, records: list[dns.rdata.Rdata]) -> bool:
         expected = self._expected
         if expected is None:
             return True
-        return record_data.comparable_data(expected) in map(record_data.comparable_data, records)
+        received = [record_data.comparable_data(record) for record in records]
+        return record_data.comparable_data(expected) in received
 
     @property
     def _expected(self) -> dns.rdata.Rdata | None:
@@ -113,7 +114,7 @@ class DnsMonitor(PortMonitor):
     @model_validator(mode="after")
     def _answer_is_of_the_type(self) -> Self:
         try:
-            _ = self._expected
+            _ = self._expected  # parses `answer`
         except (dns.exception.DNSException, ValueError) as error:
             reason = Reason(
                 "answer_invalid", given=repr(self.answer), type=self.query_type, error=record_data.why_invalid(error)

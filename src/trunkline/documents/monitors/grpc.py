@@ -20,7 +20,7 @@ STATES = ("UNKNOWN", "SERVING", "NOT_SERVING", "SERVICE_UNKNOWN")
 SERVING = 1
 
 _HEADER_SIZE = 5
-"""Bytes before a message: a compression flag, and the length in four bytes."""
+"""The size of the header before each message: a compression flag, and the length in four bytes."""
 
 _NOT_COMPRESSED = b"\0"
 
@@ -28,8 +28,8 @@ _FIELD_1_STRING = b"\x0a"
 _FIELD_1_NUMBER = b"\x08"
 """The Protocol Buffers tags of field 1, as a string and as a varint."""
 
-_REASON_OF_STATUS = {"5": "grpc_no_service", "12": "grpc_no_health"}
-"""The meaning of NOT_FOUND and UNIMPLEMENTED in this protocol."""
+_REASON_CODE_BY_STATUS = {"5": "grpc_no_service", "12": "grpc_no_health"}
+"""The codes of the reasons for the gRPC statuses NOT_FOUND (5) and UNIMPLEMENTED (12)."""
 
 
 class GrpcMonitor(TlsMonitor):
@@ -52,7 +52,7 @@ class GrpcMonitor(TlsMonitor):
         return self
 
     def request(self, token: int) -> HttpRequest:
-        """The call. HealthCheckRequest has the service name in field 1."""
+        """The call of Health/Check. Its message, HealthCheckRequest, has the service name in field 1."""
         service = self.service.encode()
         message = b""
         if service:
@@ -78,11 +78,12 @@ class GrpcMonitor(TlsMonitor):
         """Only SERVING counts as up."""
         if reply.status != 200:
             return CheckResult(False, Reason("grpc_http", status=reply.status))
-        outcome = reply.trailers or reply.headers  # a call that fails immediately has its status in the headers
-        code = outcome.get("grpc-status", "0" if reply.body else "")
-        if code != "0":
-            return CheckResult(False, _refusal(code))
-        state = _state(reply.body)
+        metadata = reply.trailers or reply.headers  # a call that fails immediately has its status in the headers
+        default_status = "0" if reply.body else ""  # 0 is OK
+        status = metadata.get("grpc-status", default_status)
+        if status != "0":
+            return CheckResult(False, _status_failure(status))
+        state = _serving_state(reply.body)
         if state == SERVING:
             return CheckResult(True, Reason("grpc_ok", milliseconds=round_milliseconds(reply.latency)))
         if 0 <= state < len(STATES):
@@ -90,10 +91,10 @@ class GrpcMonitor(TlsMonitor):
         return CheckResult(False, Reason("not_grpc_health"))
 
 
-def _refusal(status: str) -> Reason:
+def _status_failure(status: str) -> Reason:
     if not re.fullmatch("[0-9]{1,3}", status):
         return Reason("not_grpc")
-    return Reason(_REASON_OF_STATUS.get(status, "grpc_status"), status=status)
+    return Reason(_REASON_CODE_BY_STATUS.get(status, "grpc_status"), status=status)
 
 
 def _varint(number: int) -> bytes:
@@ -105,8 +106,9 @@ def _varint(number: int) -> bytes:
     return encoded + bytes([number])
 
 
-def _state(body: bytes) -> int:
-    """The serving state: field 1 of HealthCheckResponse, which is omitted if it is 0. -1 for any other message."""
+def _serving_state(body: bytes) -> int:
+    """The serving state in field 1 of a HealthCheckResponse, which omits the field if it is 0. Returns -1 if the body
+    is not such a message."""
     length = int.from_bytes(body[1:_HEADER_SIZE])
     message = body[_HEADER_SIZE : _HEADER_SIZE + length]
     if len(body) < _HEADER_SIZE or len(message) != length:

@@ -15,32 +15,35 @@ from trunkline.documents.ip_text import is_address, unmap_ipv4
 from trunkline.reasons.reason import Reason
 
 _NAME = re.compile(r"[a-z0-9_-]+(\.[a-z0-9_-]+)*")
-"""Host names (RFC 1123 section 2.1). Underscores are allowed too, because they are in use."""
+"""Host names (RFC 1123 section 2.1). Underscores are allowed too, because real host names have them."""
 
 
-def _normal_host(value: str) -> str:
-    """Refuses text that cannot be the host of a URL. An invalid host name is returned unchanged, because stored
-    documents may contain one and must stay readable; `host_problems` reports it in new and changed documents."""
+def _normalize_host(value: str) -> str:
+    """Normalizes a host with an optional port. Raises ValueError for text that cannot be the host of a URL.
+
+    Other invalid host names are returned unchanged, because stored documents may contain them and must stay readable.
+    `host_problems` reports such names in new and changed documents.
+    """
     is_bare_ipv6 = ":" in value and is_address(value)
     name, port = _split(f"[{value}]" if is_bare_ipv6 else value)
-    spelling = normal_host_name(name)
-    if not spelling.isascii():
-        raise ValueError(Reason("not_a_host", given=repr(value), cause=_why_invalid(spelling)))
-    return f"[{spelling}]{port}" if ":" in spelling else f"{spelling}{port}"
+    normalized = normal_host_name(name)
+    if not normalized.isascii():
+        raise ValueError(Reason("not_a_host", given=repr(value), cause=_why_invalid(normalized)))
+    return f"[{normalized}]{port}" if ":" in normalized else f"{normalized}{port}"
 
 
-Host = Annotated[str, AfterValidator(_normal_host)]
+Host = Annotated[str, AfterValidator(_normalize_host)]
 """A host as in a URL (RFC 3986 section 3.2.2), optionally with a port; an IPv6 address in brackets."""
 
 
 def normal_host_name(name: str) -> str:
-    """Lower case, without the final dot, with A-labels. An IPv4-mapped address becomes IPv4. Other addresses and
-    invalid names are returned unchanged."""
+    """The name in lower case, without the final dot, and with A-labels. An IPv4-mapped address becomes IPv4. Other
+    addresses and invalid names are returned unchanged."""
     try:
-        normal = str(unmap_ipv4(ip_address(name))) if is_address(name) else normalize_name(name)
+        normalized = str(unmap_ipv4(ip_address(name))) if is_address(name) else normalize_name(name)
     except ValueError:
         return name
-    return normal if _NAME.fullmatch(normal) else name
+    return normalized if _NAME.fullmatch(normalized) else name
 
 
 def server_name(value: str) -> str:
@@ -61,14 +64,14 @@ def host_problems(host: str | None) -> FieldProblems:
 
 
 def _split(value: str) -> tuple[str, str]:
-    """The name, and the port with its colon, if there is one."""
+    """Splits `host:8080` into `host` and `:8080`. Without a port, the second part is empty. Raises ValueError."""
     try:
         split = urlsplit(f"//{value}")
         is_plain = value.isprintable() and " " not in value and split.netloc == value and split.username is None
         if is_plain and split.hostname and split.port != 0:
             port = "" if split.port is None else f":{split.port}"
             return split.hostname, port
-    except ValueError:  # brackets, or a port beyond 65535
+    except ValueError:  # invalid brackets, or a port above 65535
         pass
     host = host_in_url(value) if "://" in value else ""
     cause = Reason("write", name=host) if host else Reason("name_or_address")
@@ -76,7 +79,7 @@ def _split(value: str) -> tuple[str, str]:
 
 
 def _why_invalid(name: str) -> Reason | None:
-    """None if the name is valid."""
+    """Why a text is not a valid host name or IP address; None if it is valid."""
     labels = name.removesuffix(".").split(".")
     if is_address(name):
         return None
@@ -84,8 +87,8 @@ def _why_invalid(name: str) -> Reason | None:
         return Reason("wildcard_not_allowed")
     if "" in labels:
         return Reason("label_empty")
-    if strange := re.search(r"[^\w.-]", name):
-        return Reason("character_not_allowed", given=strange[0])
+    if bad_character := re.search(r"[^\w.-]", name):
+        return Reason("character_not_allowed", given=bad_character[0])
     if labels[-1].isdecimal():
         return Reason("ends_in_number")
     if max(map(len, labels)) > MAX_LABEL_LENGTH or len(name) > MAX_NAME_LENGTH:

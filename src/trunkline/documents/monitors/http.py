@@ -23,7 +23,7 @@ from trunkline.reasons.reason import Reason, several
 DEFAULT_THRESHOLD: Final = 500
 MAX_REDIRECTS = 5
 BODY_LIMIT = 64 * 1024
-"""Bytes of the body that are searched for texts."""
+"""How many bytes at the beginning of the body are searched for `body_text` and `absent_text`."""
 
 DECODED = ("", "identity", "gzip", "x-gzip", "deflate")
 """Values of Content-Encoding that the HTTP client decodes."""
@@ -31,21 +31,22 @@ DECODED = ("", "identity", "gzip", "x-gzip", "deflate")
 DAY = 86_400
 
 HEADER_VARIABLES = "TRUNKLINE_HEADER_"
-"""The prefix of the environment variables that headers may use. Operators write monitors, and must not be able to send
-a node's other variables to a server of their choice."""
+"""The prefix of the environment variables that headers may use. Any operator can write a monitor, so without this limit
+an operator could send a node's other variables, which may be secret, to any server."""
 
 _VARIABLE = re.compile(HEADER_VARIABLES + "[A-Za-z0-9_]+")
-_TOKEN = re.compile(r"[!#$%&'*+.^_`|~0-9A-Za-z-]+")
+_HEADER_NAME = re.compile(r"[!#$%&'*+.^_`|~0-9A-Za-z-]+")
 _RESERVED_HEADERS = {
     "host": "header_host",
     "connection": "header_connection",
     "content-length": "header_content_length",
     "transfer-encoding": "header_transfer_encoding",
 }
+"""Headers that `headers` may not set, each with the code of the reason that explains why."""
 
 
 def _header_name(value: str) -> str:
-    if not _TOKEN.fullmatch(value):
+    if not _HEADER_NAME.fullmatch(value):
         raise ValueError(Reason("invalid_header_name", given=repr(value)))
     if code := _RESERVED_HEADERS.get(value.lower()):
         raise ValueError(Reason("header_set_elsewhere", given=value, cause=Reason(code)))
@@ -101,7 +102,7 @@ class WebMonitor(PatternMonitor):
     )
 
     def request(self, token: int) -> HttpRequest:
-        """The request."""
+        """The HTTP request. The body is read only if a text or a pattern has to be searched in it."""
         return HttpRequest(
             self.judge,
             self.path,
@@ -123,11 +124,12 @@ class WebMonitor(PatternMonitor):
         yield from host_problems(self.host)
 
     def judge(self, reply: HttpReply) -> CheckResult:
-        """The status code must be a good one, and the response must fit all texts and patterns."""
+        """The check passes if the status code is accepted, and the response satisfies all texts and patterns."""
         failure = self._status_failure(reply.status) or self._text_failure(reply) or self._pattern_failure(reply)
         if failure:
             return CheckResult(False, failure)
         if reply.is_late and (self.absent_text or self.absent_pattern):
+            # The forbidden text may be in the part of the body that did not arrive in time.
             return CheckResult(False, Reason("http_body_late", status=reply.status, seconds=self.timeout))
         return CheckResult(True, Reason("http_ok", status=reply.status, milliseconds=round_milliseconds(reply.latency)))
 
@@ -158,7 +160,7 @@ class WebMonitor(PatternMonitor):
             return None
         head = reply.head[:SEARCHED_BYTES]
         body = reply.body[: SEARCHED_BYTES - len(head)]
-        response = in_utf8(head, "") + in_utf8(body, reply.headers.get("content-type", ""))
+        response = in_utf8(head, content_type="") + in_utf8(body, reply.headers.get("content-type", ""))
         if self.absent_pattern and self.has_absent_pattern(response):
             return Reason("http_with_pattern", status=reply.status, pattern=quoted(self.absent_pattern))
         if self.pattern and self.lacks_pattern(response):
@@ -176,11 +178,12 @@ class WebMonitor(PatternMonitor):
 
     @property
     def _needs_whole_body(self) -> bool:
-        """Patterns are searched only once, because a search can take long."""
+        """Whether the whole body has to be read before it is judged. A forbidden text may be anywhere in it, and
+        patterns are searched only once, at the end, because a search can be slow."""
         return bool(self.absent_text or self.pattern or self.absent_pattern)
 
     def _is_decided(self, reply: HttpReply) -> bool:
-        """Whether the rest of the body would change nothing."""
+        """Whether the result of the check is certain, so that the rest of the body need not be read."""
         if self._status_failure(reply.status):
             return True
         return not self._needs_whole_body and self._has_text(reply)
@@ -265,7 +268,7 @@ def _is_encoded(reply: HttpReply) -> bool:
 
 
 def _require_unique(headers: Iterable[str]) -> None:
-    """Header names are the same in upper and lower case."""
+    """Raises ValueError if a header name occurs twice, without regard to case."""
     seen = set()
     for name in map(str.lower, headers):
         if name in seen:

@@ -66,17 +66,18 @@ class Monitor(Document):
     def request(self, token: int) -> Request[Any]:
         """The request to send, with the function that evaluates the reply.
 
-        `token` is a new random number of 16 bits, for protocols in which the reply repeats a number of the request.
+        `token` is a new random 16-bit number, for protocols whose reply repeats an ID from the request, as in DNS.
         """
 
     @property
     def check_key(self) -> str:
-        """Equal for two monitors that send the same request and evaluate it in the same way, whatever their names,
-        intervals and locations."""
+        """A key that is equal for two monitors if they send the same request and evaluate the reply in the same way,
+        whatever their names, intervals and locations."""
         return self.model_dump_json(exclude=_SCHEDULING_FIELDS, exclude_defaults=True)
 
     def port_for(self, address_port: int | None) -> int | None:
-        """The port to check for an address that names this port; None if the protocol has no ports."""
+        """The port to check, given the port in the address's reference to this monitor. None if the protocol has no
+        ports."""
         return None
 
     def problems(self) -> FieldProblems:
@@ -107,10 +108,16 @@ class Monitor(Document):
         if not protocols:
             return None
         protocol = next((name for name, model in PROTOCOLS.items() if model is cls), "it")
-        *others, last = protocols
-        if others:
-            return Reason("field_of_other_protocols", protocol=protocol, field=field, others=tuple(others), other=last)
-        return Reason("field_of_other_protocol", protocol=protocol, field=field, other=last)
+        *first_protocols, last_protocol = protocols
+        if first_protocols:
+            return Reason(
+                "field_of_other_protocols",
+                protocol=protocol,
+                field=field,
+                others=tuple(first_protocols),
+                other=last_protocol,
+            )
+        return Reason("field_of_other_protocol", protocol=protocol, field=field, other=last_protocol)
 
     @model_validator(mode="wrap")
     @classmethod
@@ -149,7 +156,7 @@ class PortMonitor(Monitor):
     port: Port | None = Field(None, description="port to check, unless the address names one")
 
     def port_for(self, address_port: int | None) -> int | None:
-        """The port of the address, the monitor or the protocol, in this order; None if none is set."""
+        """The first port that is set: the address's, the monitor's, or the protocol's default. None if none is set."""
         return address_port or self.port or self.default_port
 
 
@@ -166,11 +173,12 @@ class Location(Document):
 
 
 def _refuse_protocol(data: Mapping[str, Any]) -> Any:
+    """Raises the validation error for a monitor whose protocol is missing or unknown."""
     if "protocol" not in data:
         error = InitErrorDetails(type="missing", loc=("protocol",), input=data)
     else:
-        known = ", ".join(repr(name) for name in sorted(PROTOCOLS))
+        protocol_names = ", ".join(repr(name) for name in sorted(PROTOCOLS))
         error = InitErrorDetails(
-            type="literal_error", loc=("protocol",), input=data["protocol"], ctx={"expected": known}
+            type="literal_error", loc=("protocol",), input=data["protocol"], ctx={"expected": protocol_names}
         )
     raise ValidationError.from_exception_data("Monitor", [error])

@@ -16,15 +16,15 @@ _DECLARATION = re.compile(rb"""(?:charset|encoding)[\s=]*["']?\s*([\w.:-]+)""", 
 and in CSS."""
 
 DECLARATION_BYTES = 8192
-"""Bytes at the beginning of a page that are searched for declarations. Browsers search 1,024, or the whole head."""
+"""How many bytes at the beginning of a page are searched for a charset. Browsers search 1,024, or the whole head."""
 
 MAX_DECLARATIONS = 4
-"""Declared charsets in which `in_utf8` tries to read a page."""
+"""The maximum number of declared charsets that `in_utf8` tries."""
 
-_MARKS = {b"\xff\xfe": "utf-16-le", b"\xfe\xff": "utf-16-be", b"<\0": "utf-16-le", b"\0<": "utf-16-be"}
+_CHARSET_BY_FIRST_BYTES = {b"\xff\xfe": "utf-16-le", b"\xfe\xff": "utf-16-be", b"<\0": "utf-16-le", b"\0<": "utf-16-be"}
 """The charsets of pages that begin with a byte order mark, or with a tag in UTF-16."""
 
-_AS_BROWSERS = {
+_BROWSER_CHARSETS = {
     "ascii": "cp1252",
     "iso8859-1": "cp1252",
     "iso8859-9": "cp1254",
@@ -38,7 +38,7 @@ _IGNORED_CHARSETS = ("punycode", "idna")
 """Python accepts these codecs as charsets, but pages do not use them, and they are very slow for long texts."""
 
 _USUAL_CHARSETS = ("utf-8", "gb18030", "cp1252")
-"""The charsets of pages that declare none or a wrong one. GB 18030 includes GB 2312 and GBK."""
+"""The charsets to try for pages that declare no charset, or a wrong one. GB 18030 includes GB 2312 and GBK."""
 
 _ESCAPES: tuple[Callable[[str], str], ...] = (
     lambda character: json.dumps(character)[1:-1],
@@ -48,39 +48,41 @@ _ESCAPES: tuple[Callable[[str], str], ...] = (
     lambda character: f"&#x{ord(character):X};",
     lambda character: f"&{codepoint2name.get(ord(character), f'#{ord(character)}')};",
 )
-"""How JSON and HTML write a character that is not ASCII."""
+"""The ways in which JSON and HTML escape a non-ASCII character, such as `&#233;` and `&eacute;`."""
 
 _ISO_2022_SHIFTS = re.compile(rb"^\x1b\$[@B]|\x1b\([BJ]$")
 """The escape sequences with which ISO-2022-JP leaves ASCII at the start of a text, and returns to it at the end."""
 
 
 def contains(body: bytes, content_type: str, text: str) -> bool:
-    """Whether the page has this text. `content_type` is the value of that header."""
-    for charset in chain(_USUAL_CHARSETS, _declared(body, content_type)):
+    """Whether the page contains the text, in any likely charset or with escapes. `content_type` is the value of the
+    Content-Type header."""
+    for charset in chain(_USUAL_CHARSETS, _declared_charsets(body, content_type)):
         encoded = _encode(text, charset)
         if encoded and encoded in body:
             return True
-    return any(escaped in body for escaped in _escaped(text))
+    return any(escaped in body for escaped in _escaped_forms(text))
 
 
 def in_utf8(body: bytes, content_type: str) -> bytes:
-    """The page in UTF-8. It is read in the first charset that fits: UTF-8, a declared one, or a usual one.
+    """Converts a page to UTF-8, using the first charset that can decode it: UTF-8, a declared charset, or a usual one.
 
-    `content_type` is the value of that header. The body may end within a character.
+    `content_type` is the value of the Content-Type header. The body may be cut off in the middle of a character.
     """
-    declared = islice(_declared(body, content_type), MAX_DECLARATIONS)
-    first_choice = _MARKS.get(body[:2], "utf-8")
+    declared = islice(_declared_charsets(body, content_type), MAX_DECLARATIONS)
+    first_choice = _CHARSET_BY_FIRST_BYTES.get(body[:2], "utf-8")
     for charset in chain([first_choice], declared, _USUAL_CHARSETS):
-        if _encode("a", charset):  # it is a known charset for text
+        if _encode("a", charset):  # skips unknown charsets, and codecs that are not for text
             name = codecs.lookup(charset).name
             with suppress(UnicodeError):
-                return codecs.getincrementaldecoder(_AS_BROWSERS.get(name, name))().decode(body).encode()
+                decoder = codecs.getincrementaldecoder(_BROWSER_CHARSETS.get(name, name))()
+                return decoder.decode(body).encode()
     return body.decode("latin-1").encode()
 
 
-def _declared(body: bytes, content_type: str) -> Iterator[str]:
-    if mark := _MARKS.get(body[:2]):
-        yield mark
+def _declared_charsets(body: bytes, content_type: str) -> Iterator[str]:
+    if charset := _CHARSET_BY_FIRST_BYTES.get(body[:2]):
+        yield charset
     for source in (content_type.encode("latin-1", "replace"), body[:DECLARATION_BYTES]):
         for label in dict.fromkeys(_DECLARATION.findall(source)):
             name = label.decode("latin-1").lower().removeprefix("x-")
@@ -88,7 +90,7 @@ def _declared(body: bytes, content_type: str) -> Iterator[str]:
 
 
 @lru_cache(1024)
-def _escaped(text: str) -> tuple[bytes, ...]:
+def _escaped_forms(text: str) -> tuple[bytes, ...]:
     """The forms of the text with escapes, as written by programs that send only ASCII."""
     if text.isascii():
         return ()
@@ -101,11 +103,11 @@ def _escaped(text: str) -> tuple[bytes, ...]:
 
 @lru_cache(1024)
 def _encode(text: str, charset: str) -> bytes | None:
-    """None if the charset is unknown or cannot represent the text."""
+    """The text in this charset; None if the charset is unknown or cannot represent the text."""
     try:
         name = codecs.lookup(charset).name
         if name in _IGNORED_CHARSETS:
             return None
-        return _ISO_2022_SHIFTS.sub(b"", text.encode(_AS_BROWSERS.get(name, name)))
+        return _ISO_2022_SHIFTS.sub(b"", text.encode(_BROWSER_CHARSETS.get(name, name)))
     except (LookupError, UnicodeError, ValueError):
         return None

@@ -1,7 +1,7 @@
 """Regular expressions that a reply must match, or must not match.
 
 They are run by RE2, whose time is at most proportional to the size of the pattern times the length of the reply.
-Python's own module backtracks, so a pattern such as `(a+)+$` could stop all checks for years.
+Python's `re` module backtracks, so with it a pattern such as `(a+)+$` could block all checks for years.
 """
 
 from __future__ import annotations
@@ -17,13 +17,13 @@ from trunkline.documents.monitors.payload import quoted
 from trunkline.reasons.reason import Reason, reason_of
 
 SEARCHED_BYTES = 64 * 1024
-"""Bytes at the beginning of a reply in which patterns are searched."""
+"""How many bytes at the beginning of a reply are searched for patterns."""
 
 MAX_PATTERN_SIZE = 2_500
-"""Instructions of a compiled pattern. With this many, the worst search takes about a second."""
+"""The maximum number of instructions in a compiled pattern. With this many, the slowest search takes about a second."""
 
 MAX_PATTERN_MEMORY = 1024 * 1024
-"""Bytes for a compiled pattern and its cache of states."""
+"""The maximum memory in bytes for a compiled pattern and its cache of states."""
 
 Pattern = Annotated[str, StringConstraints(strip_whitespace=False, min_length=1, max_length=1000)]
 
@@ -43,8 +43,8 @@ class PatternMonitor(PortMonitor):
 
     @property
     def pattern_size(self) -> int:
-        """The instructions of both compiled patterns; 0 if the monitor has none."""
-        patterns = filter(None, (self.pattern, self.absent_pattern))
+        """The number of instructions in both compiled patterns, a measure of their cost; 0 without patterns."""
+        patterns = [pattern for pattern in (self.pattern, self.absent_pattern) if pattern]
         return sum(_compiled(pattern, self.is_binary).programsize for pattern in patterns)
 
     def lacks_pattern(self, reply: bytes) -> bool:

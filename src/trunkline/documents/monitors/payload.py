@@ -11,18 +11,18 @@ from trunkline.documents.reading.secret_values import HIDDEN, is_secret_payload
 from trunkline.reasons.reason import Reason
 
 MAX_QUOTED_LENGTH = 80
-"""Characters of a setting, or bytes of a reply, that a result quotes."""
+"""A check result quotes at most this many characters of a setting, or bytes of a reply."""
 
 _MASKED_BYTES = 4096
-"""Bytes at the beginning of a reply in which secrets are hidden. The rest is never quoted."""
+"""How many bytes at the beginning of a reply are searched for secrets. The rest is never quoted."""
 
 _WORD = re.compile(rb"[0-9A-Za-z\x80-\xff]+")
 
 _COMPARED_LENGTH = 8
-"""Words with this many equal bytes at their beginning count as equal, because servers shorten what they repeat."""
+"""Two words count as equal if their first 8 bytes are equal, because servers may shorten the words that they repeat."""
 
 
-def _payload(value: str) -> str:
+def _check_payload(value: str) -> str:
     if value.startswith(HEX):
         try:
             bytes.fromhex(value.removeprefix(HEX))
@@ -33,7 +33,7 @@ def _payload(value: str) -> str:
 
 HEX = "hex:"
 
-Payload = Annotated[str, StringConstraints(strip_whitespace=False), AfterValidator(_payload)]
+Payload = Annotated[str, StringConstraints(strip_whitespace=False), AfterValidator(_check_payload)]
 """Text, including line ends, or `hex:` with pairs of digits."""
 
 
@@ -52,7 +52,8 @@ def quoted(text: str) -> str:
 def quoted_reply(reply: bytes, sent: str) -> str:
     """The beginning of a server's reply, in quotes, with escapes for all bytes that are not printable ASCII.
 
-    Servers repeat requests in their error messages. So if the payload `sent` is a secret, its words are hidden.
+    Servers repeat requests in their error messages. So if the payload that was `sent` is a secret, its words are hidden
+    in the reply.
     """
     if is_secret_payload(sent):
         reply = _without_words(reply[:_MASKED_BYTES], sent.encode())
@@ -61,6 +62,11 @@ def quoted_reply(reply: bytes, sent: str) -> str:
 
 
 def _without_words(reply: bytes, secret: bytes) -> bytes:
-    """The reply with a placeholder for each run of letters and digits that the secret has too."""
-    beginnings = {word[:_COMPARED_LENGTH] for word in _WORD.findall(secret)}
-    return _WORD.sub(lambda word: HIDDEN.encode() if word[0][:_COMPARED_LENGTH] in beginnings else word[0], reply)
+    """The reply with a placeholder for each word (a run of letters and digits) that also occurs in the secret."""
+    secret_beginnings = {word[:_COMPARED_LENGTH] for word in _WORD.findall(secret)}
+
+    def redact(match: re.Match[bytes]) -> bytes:
+        word = match[0]
+        return HIDDEN.encode() if word[:_COMPARED_LENGTH] in secret_beginnings else word
+
+    return _WORD.sub(redact, reply)

@@ -1,6 +1,6 @@
 """Requests that monitors send, and their replies.
 
-The package `probes` sends requests without knowing protocols. `judge` evaluates the reply without I/O.
+The package `probes` sends a request without knowing the monitor. The request's `judge` evaluates the reply without I/O.
 """
 
 from __future__ import annotations
@@ -24,17 +24,19 @@ class CheckResult:
 
 @dataclass(frozen=True, slots=True)
 class Request(Generic[Reply]):
-    """The base class. Each request has one type of reply, with a `latency` in seconds if one was measured."""
+    """The base class of requests. Each has one type of reply, with a `latency` in seconds if one was measured."""
 
     judge: Callable[[Reply], CheckResult]
 
 
 @dataclass(frozen=True, slots=True)
 class PingReply:
-    """`round_trips` in seconds, one for each packet that came back; `error` may say why others did not."""
+    """The result of the ICMP echo requests of one check."""
 
     round_trips: tuple[float, ...]
+    """The round-trip time in seconds of each packet that came back."""
     error: Reason | None = None
+    """Why other packets did not come back, if that is known."""
 
     @property
     def latency(self) -> float | None:
@@ -71,33 +73,30 @@ class TlsOptions:
 
 @dataclass(frozen=True, slots=True)
 class TcpReply:
-    """An accepted TCP connection, and the `data` that came over it. `is_late`: the timeout ended the reading.
-
-    The latency is the time until the first data, or without any, until the connection was open.
-    """
+    """An accepted TCP connection, and the data that came over it."""
 
     latency: float
+    """The seconds until the first data arrived; if there was no data, until the connection was open."""
     data: bytes = b""
     is_late: bool = False
+    """Whether the timeout expired while the reply was being read."""
 
 
 @dataclass(frozen=True, slots=True)
 class TcpRequest(Request[TcpReply]):
-    """A TCP connection.
-
-    send          is sent as soon as the connection is open
-    read          the maximum number of bytes to read
-    enough        whether the data so far are enough, so that the rest need not be waited for
-    quit          is sent after the reading, unless the timeout has come
-    pattern_size  the size of the patterns that `enough` and `judge` search for
-    """
+    """A TCP connection, and what is sent and read over it."""
 
     send: bytes = b""
+    """What is sent as soon as the connection is open."""
     read: int = 0
+    """The maximum number of bytes to read."""
     enough: Callable[[bytes], bool] = lambda data: False
+    """Returns whether the data so far decides the check, so that reading can stop."""
     quit: bytes = b""
+    """What is sent after reading, unless the timeout has expired."""
     tls: TlsOptions | None = None
     pattern_size: int = 0
+    """The size of the compiled patterns that `enough` and `judge` search for."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -120,10 +119,10 @@ class HttpReply:
     """The response to an HTTP request.
 
     headers, trailers  with names in lower case
-    body               as many bytes as were requested
+    body               the beginning of the body, up to the `read` bytes of the request
     certificate_left   the seconds until the server's certificate expires
-    is_late            the timeout came before the end of the body
-    head               the status line and the headers as they arrived, with the empty line; not with HTTP/2
+    is_late            whether the timeout expired before the end of the body
+    head               the raw status line and headers, including the final empty line; empty with HTTP/2
     """
 
     status: int
@@ -143,7 +142,7 @@ class HttpRequest(Request[HttpReply]):
     header_env    further headers, each with the name of the environment variable that has its value
     host          the Host header, and by default the name in the TLS handshake; None: the endpoint
     read          the number of body bytes to read
-    enough        whether the reply so far is enough, so that the rest need not be waited for
+    enough        returns whether the reply so far decides the check, so that reading can stop
     http2         uses HTTP/2 without an upgrade from HTTP/1.1 (RFC 9113 section 3.3)
     pattern_size  the size of the patterns that `judge` searches for
     """

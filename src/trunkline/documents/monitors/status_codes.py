@@ -14,18 +14,21 @@ _CODE_OR_RANGE = re.compile(r"([1-5][0-9]{2})(?: *- *([1-5][0-9]{2}))?")
 _CLASS = re.compile(r"([1-5])xx", re.IGNORECASE)
 
 
-def _normal_entry(value: Any) -> int | str:
-    """A single code becomes a number, and `2xx` becomes `200-299`."""
-    written = str(value).strip() if isinstance(value, int | str) else ""
-    if whole_class := _CLASS.fullmatch(written):
+def _normalize_entry(value: Any) -> int | str:
+    """Normalizes one entry of the list: a single code becomes a number, and `2xx` becomes `200-299`."""
+    text = str(value).strip() if isinstance(value, int | str) else ""
+    if whole_class := _CLASS.fullmatch(text):
         return f"{whole_class[1]}00-{whole_class[1]}99"
-    codes = _CODE_OR_RANGE.fullmatch(written)
-    if not codes or codes[1] > (codes[2] or codes[1]):
+    codes = _CODE_OR_RANGE.fullmatch(text)
+    if not codes:
         raise ValueError(Reason("invalid_status_code", given=repr(value)))
-    return f"{codes[1]}-{codes[2]}" if codes[2] else int(codes[1])
+    first, last = codes.groups()
+    if last and first > last:
+        raise ValueError(Reason("invalid_status_code", given=repr(value)))
+    return f"{first}-{last}" if last else int(first)
 
 
-StatusCodes = tuple[Annotated[int | str, BeforeValidator(_normal_entry)], ...]
+StatusCodes = tuple[Annotated[int | str, BeforeValidator(_normalize_entry)], ...]
 
 
 def is_listed(status: int, entries: Iterable[int | str]) -> bool:

@@ -69,7 +69,7 @@ class TcpMonitor(TlsMonitor, PatternMonitor):
         return bool(self.expect or self.pattern or self.absent_pattern)
 
     def _unmet_expectation(self, data: bytes) -> Reason | None:
-        """What the reply should be like; None if it is good."""
+        """The first expectation that the reply does not meet; None if it meets all of them."""
         if not data.startswith(payload_bytes(self.expect)):
             return Reason("expected_beginning", wanted=quoted(self.expect))
         if self.absent_pattern and self.has_absent_pattern(data):
@@ -79,10 +79,11 @@ class TcpMonitor(TlsMonitor, PatternMonitor):
         return None if data else Reason("expected_reply")
 
     def _is_decided(self, data: bytes) -> bool:
-        """Whether the check can end with this part of the reply."""
+        """Whether the data so far decides the check, so that the rest of the reply need not be read."""
         beginning = payload_bytes(self.expect)
         if not data.startswith(beginning):
-            return not beginning.startswith(data)
+            may_still_match = beginning.startswith(data)
+            return not may_still_match
         if self.absent_pattern:
             return self.has_absent_pattern(data)
         return not self.lacks_pattern(data)

@@ -1,4 +1,4 @@
-"""The settings that all monitors with TLS share: the server's name, its authority, and a client certificate."""
+"""The settings that all monitors with TLS share: the server's name, the trusted CAs, and a client certificate."""
 
 from __future__ import annotations
 
@@ -18,14 +18,14 @@ TLS_FIELDS = ("tls_name", "ca_certificate", "client_certificate", "client_key")
 MAX_PEM_LENGTH = 65_536
 
 
-def _without_private_key(text: str) -> str:
-    """Refuses a key among certificates, because viewers can read those."""
+def _refuse_private_key(text: str) -> str:
+    """Refuses a private key in a field for certificates, because viewers can read such fields."""
     if "PRIVATE KEY-----" in text:
         raise ValueError(Reason("key_among_certificates"))
     return text
 
 
-Certificates = Annotated[str, Field(min_length=1, max_length=MAX_PEM_LENGTH), AfterValidator(_without_private_key)]
+Certificates = Annotated[str, Field(min_length=1, max_length=MAX_PEM_LENGTH), AfterValidator(_refuse_private_key)]
 ServerName = Annotated[str, Field(max_length=500), AfterValidator(server_name)]
 
 
@@ -65,7 +65,7 @@ class TlsMonitor(PortMonitor):
         )
 
     def refuse_tls_settings(self) -> None:
-        """Raises ValueError if a setting for TLS is used. For monitors in which TLS is switched off."""
+        """Raises ValueError if any TLS setting is used. Monitors call this when their TLS is switched off."""
         if self.verify:
             raise ValueError(Reason("verify_needs_tls"))
         for field in TLS_FIELDS:
@@ -92,7 +92,8 @@ class TlsMonitor(PortMonitor):
 
 
 def _client_problems(certificates: str, key: str) -> FieldProblems:
-    """Whether both can be read and belong together. A placeholder is checked later, with the stored key."""
+    """Problems if the client certificate or its key cannot be read, or if they do not belong together. If the key is a
+    placeholder, it is checked later, when the stored key has replaced it."""
     from cryptography.exceptions import UnsupportedAlgorithm  # a large package that few monitors need
     from cryptography.hazmat.primitives.serialization import load_pem_private_key
 
@@ -101,8 +102,9 @@ def _client_problems(certificates: str, key: str) -> FieldProblems:
         yield FieldProblem("client_certificate", Reason("not_pem_certificate"))
     if key == HIDDEN:
         return
-    try:  # testing the primes of an RSA key can take seconds
-        private_key = load_pem_private_key(key.encode(), None, unsafe_skip_rsa_key_validation=True)
+    try:
+        # Testing the primes of an RSA key can take seconds, so that test is skipped.
+        private_key = load_pem_private_key(key.encode(), password=None, unsafe_skip_rsa_key_validation=True)
     except TypeError:
         yield FieldProblem("client_key", Reason("key_has_password"))
     except (ValueError, UnsupportedAlgorithm):

@@ -31,8 +31,8 @@ class UdpMonitor(PortMonitor):
         return UdpRequest(self.judge, payload_bytes(self.send))
 
     def judge(self, reply: UdpReply) -> CheckResult:
-        """Compares the reply with `expect`. A refused port (ICMP port unreachable) does not get this far, because it
-        fails every monitor."""
+        """Compares the reply with `expect`. This is not called if the port is refused (ICMP port unreachable), because
+        that fails the check of any monitor."""
         if reply.payload is None or reply.latency is None:
             if self.expect:
                 return CheckResult(False, Reason("no_answer", seconds=self.timeout))

@@ -25,16 +25,16 @@ from trunkline.reasons.reason import Reason, reason_of
 from trunkline.reasons.reason import text as plain_text
 
 MAX_RECORDS = 1_000_000
-"""Records of one zone. A single $GENERATE could create billions."""
+"""The maximum number of records in one zone. A single $GENERATE could create billions."""
 
 MAX_INCLUDES = 100
-"""Limit for files that include each other."""
+"""The maximum number of $INCLUDE directives that are followed. It stops files that include each other."""
 
 MAX_PROBLEMS = 20
-"""Invalid records that are reported together."""
+"""Reading stops after this many invalid records, which are reported together."""
 
 MAX_WARNINGS = 100
-"""Warnings about one file. It may contain thousands of records of another zone."""
+"""The maximum number of warnings that are listed. A file may contain thousands of records of another zone."""
 
 
 _COMMENT_IN_TEXT = re.compile(r"(?:[^;\uff1b\\]|\\.)*(?<=\S)[;\uff1b]")
@@ -110,11 +110,11 @@ class ZoneReader:
         )
 
     def warnings(self) -> tuple[Problem, ...]:
-        """The first warnings, and the number of further ones."""
+        """The first MAX_WARNINGS warnings. If there are more, a last warning says how many were left out."""
         warnings = self._warnings[:MAX_WARNINGS]
-        more = len(self._warnings) - MAX_WARNINGS
-        if more > 0:
-            warnings.append(Problem(self._location, "", Reason("more_warnings", count=more)))
+        left_out = len(self._warnings) - MAX_WARNINGS
+        if left_out > 0:
+            warnings.append(Problem(self._location, "", Reason("more_warnings", count=left_out)))
         return tuple(warnings)
 
     def locations(self) -> tuple[str, ...]:
@@ -126,7 +126,8 @@ class ZoneReader:
         for line, count in lexer.record_counts(text):
             self._count += count
             if self._count > MAX_RECORDS:
-                raise DocumentError([Problem(f"{file}:{line}", "", Reason("too_many_records", limit=MAX_RECORDS))])
+                reason = Reason("too_many_records", limit=MAX_RECORDS)
+                raise DocumentError([Problem(f"{file}:{line}", "", reason)])
 
     def _read(self, text: str, file: str) -> None:
         self._count_records(text, file)
@@ -134,7 +135,7 @@ class ZoneReader:
         if octal:
             self._location = f"{file}:{octal.line}"
             self._warn(Reason("octal_escapes", name=octal.word))
-        if SURROGATE.search(text):  # undecodable bytes are served unchanged
+        if SURROGATE.search(text):  # undecodable bytes arrive as surrogates; as escapes, they are served unchanged
             text = SURROGATE.sub(lambda byte: f"\\{ord(byte[0]) - 0xDC00:03}", text)
         try:
             for entry in lexer.read_entries(text):
@@ -153,7 +154,7 @@ class ZoneReader:
                 self._read_record(self._state.owner, words, self._state.ttls)
             else:
                 owner = self._name(words[0])
-                # A name in another spelling starts a new record set, as in BIND.
+                # As in BIND, an owner in another spelling, such as in upper case, starts a new run of records and TTLs.
                 if owner.labels != self._state.owner.labels:
                     self._state = self._state._replace(owner=owner, ttls={})
                 self._read_record(owner, words[1:], self._state.ttls)
@@ -175,8 +176,8 @@ class ZoneReader:
             case "$INCLUDE", [file, origin]:
                 self._read_included(file, self._origin(origin))
             case "$GENERATE", _:
-                for owner, *rest in lexer.generated_words(words[1:]):
-                    self._read_record(self._name(owner), rest, {})
+                for owner, *record_words in lexer.generated_words(words[1:]):
+                    self._read_record(self._name(owner), record_words, ttls={})
             case "$DATE", [_]:
                 pass  # BIND writes it to cache dumps
             case (("$TTL" | "$ORIGIN" | "$INCLUDE" | "$DATE"), _):
@@ -191,7 +192,7 @@ class ZoneReader:
         name, text = self._include(file)
         state = self._state
         location = self._location
-        self._state = _FileState(origin, state.owner, {})
+        self._state = _FileState(origin, state.owner, ttls={})
         self._read(text, name)
         self._state = state
         self._location = location
@@ -207,7 +208,7 @@ class ZoneReader:
         type_ = head.type
         data = head.data
         if type_ == RdataType.SOA and owner in (self._doubled_apex, dns.name.root):
-            owner = self._zone  # Cloudflare exports it without the final dot, or in older exports at the root
+            owner = self._zone  # Cloudflare exports the SOA's name without the final dot, or formerly as the root
         if type_ == RdataType.SOA and owner != self._zone:
             self._note_other_zone(owner)
         if not owner.is_subdomain(self._zone):
@@ -239,7 +240,7 @@ class ZoneReader:
         self._skip(f"comment of {to_text(owner)} {type_.name}", reason)
 
     def _note_other_zone(self, apex: dns.name.Name) -> None:
-        """Remembers the error to report if the file turns out to have no name servers for this zone."""
+        """Notes a SOA record of another zone. It becomes an error if the file has no NS records for this zone."""
         name = to_text(apex.relativize(self._zone))  # without a final dot the name was read as one below the zone
         if "." in name and self._other_zone is None:
             reason = Reason("file_of_other_zone", name=name, zone=to_text(self._zone))
@@ -266,10 +267,10 @@ class ZoneReader:
             is_generated = self._last_line.upper().startswith("$GENERATE")  # $GENERATE removes the quotes of its data
             self._skip(self._location, reason.with_remedy(Reason("quote_twice")) if is_generated else reason)
 
-    def _ttl(self, written: int | None, rdata: dns.rdata.Rdata) -> int:
+    def _ttl(self, own_ttl: int | None, rdata: dns.rdata.Rdata) -> int:
         """The record's own TTL, or else $TTL (RFC 2308), the previous record's TTL (RFC 1035), or the SOA minimum."""
-        if written is not None:
-            return self._limited(written)
+        if own_ttl is not None:
+            return self._limited(own_ttl)
         if self._default_ttl is not None:
             return self._default_ttl
         if self._last_ttl is not None:
@@ -281,7 +282,7 @@ class ZoneReader:
         return self._default_ttl
 
     def _limited(self, ttl: int) -> int:
-        """A TTL above 31 bits counts as 0 (RFC 2181 section 8)."""
+        """The TTL, or 0 with a warning if it needs more than 31 bits (RFC 2181 section 8)."""
         if ttl < 1 << 31:
             return ttl
         self._warn(Reason("ttl_too_large", ttl=ttl))
@@ -297,7 +298,7 @@ class ZoneReader:
         partial_set.texts[data_text(rdata)] = None
 
     def _skip(self, subject: str, reason: Reason) -> None:
-        """Warns once per name or line, however many records it has."""
+        """Warns only once for each `subject`, such as a name or a line, however many records it has."""
         if subject not in self._skipped:
             self._skipped.add(subject)
             self._warn(reason)
@@ -314,7 +315,8 @@ class ZoneReader:
             raise ValueError(Reason("not_a_domain_name", given=reprlib.repr(word), cause=cause)) from None
 
     def _origin(self, word: str) -> dns.name.Name:
-        """The name after $ORIGIN or $INCLUDE. If it ends with the zone's name, only the final dot is missing."""
+        """The name after $ORIGIN or $INCLUDE. A relative name that ends with the zone's name is read as absolute, with
+        a warning, because its final dot was probably forgotten."""
         literal = self._name(word)
         absolute = dns.name.from_text(lexer.without_apex_label(word).strip('"'))
         if absolute == literal or not absolute.is_subdomain(self._zone) or "@" in word:
@@ -338,7 +340,7 @@ class ZoneReader:
 
 
 def _strings(word: str) -> list[str]:
-    """The strings in a word, without quotes. A quoted value after a key is a separate string in BIND."""
+    """The strings in a word, without quotes. As in BIND, `key="value"` gives two strings: `key=` and `value`."""
     if word[0] == '"':
         return [word[1:-1]]
     has_quoted_value = word.endswith('"') and not word.endswith('\\"')
@@ -346,7 +348,7 @@ def _strings(word: str) -> list[str]:
 
 
 def _reason(error: Exception, entry: lexer.Entry) -> Reason:
-    """The reason for the error, with a remedy for a name that is indented."""
+    """The reason for the error. If the entry would be valid without its indentation, the remedy says so."""
     reason = reason_of(error)
     if entry.indented and reason.code == "unknown_record_type" and is_record(entry.words[1:]):
         return reason.with_remedy(Reason("remove_spaces", name=entry.words[0]))

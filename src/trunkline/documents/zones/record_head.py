@@ -111,23 +111,26 @@ def _type_of(word: str, data: Sequence[str], *, may_skip: bool) -> RdataType:
 
 
 def _unknown_type(word: str, data: Sequence[str], *, may_skip: bool) -> Exception:
-    """The exception for an unknown type. A word with capital letters after a TTL or class is skipped as the entry of
-    another server, because programs write a TTL or class for each record. Mistyped types are refused."""
-    close = next((type_ for type_ in _COMMON if _is_mistyped(word.upper(), type_)), None)
-    is_entry = not word.islower() and _TYPE.fullmatch(word) and data and not is_record(data)
-    if may_skip and is_entry and not close:
+    """The exception for an unknown type.
+
+    If the word has capital letters and follows a TTL or class, it is taken for a special entry of another server, since
+    programs write a TTL or class for each record. Such an entry is skipped. A mistyped common type is refused.
+    """
+    similar_type = next((type_ for type_ in _COMMON if _is_mistyped(word.upper(), type_)), None)
+    looks_like_entry = not word.islower() and _TYPE.fullmatch(word) and data and not is_record(data)
+    if may_skip and looks_like_entry and not similar_type:
         return UnsupportedRecord(word)
-    remedy = Reason("did_you_mean", name=close) if close else None
+    remedy = Reason("did_you_mean", name=similar_type) if similar_type else None
     return ValueError(Reason("unknown_record_type", given=repr(word), remedy=remedy))
 
 
 def _is_mistyped(word: str, meant: str) -> bool:
     """Whether one character is missing, added or replaced, or two are swapped."""
-    same = 0
-    while word[same:] and word[same : same + 1] == meant[same : same + 1]:
-        same += 1
-    typed = word[same:]
-    correct = meant[same:]
+    common_length = 0
+    while word[common_length:] and word[common_length : common_length + 1] == meant[common_length : common_length + 1]:
+        common_length += 1
+    typed = word[common_length:]
+    correct = meant[common_length:]
     is_added = typed[1:] == correct
     is_missing = typed == correct[1:]
     is_replaced = typed[1:] == correct[1:]

@@ -44,9 +44,9 @@ def read_zone_file(
 ) -> ZoneFile:
     """Parses a zone file; raises DocumentError with file and line.
 
-    Without `include`, $INCLUDE is refused. Most problems, such as records next to a CNAME, are found later when the
-    zone document is checked. Name servers without an address are refused now, because that check allows them. They are
-    only refused if the file `is_whole`; otherwise their addresses may be among the other records of the zone.
+    Without `include`, $INCLUDE is refused. Most problems, such as records next to a CNAME, are found later, when the
+    zone document is checked. That check only warns about name servers without an address, so they are refused here.
+    If `is_whole` is false they are accepted, because their addresses may be among the zone's other records.
     """
     try:
         name = normalize_hosted_name(origin)
@@ -60,7 +60,7 @@ def read_zone_file(
             raise DocumentError([Problem(location, "", Reason("zone_is_table"))]) from None
         raise
     zone = Zone(name=name, records=reader.record_sets())
-    if not zone.records:  # without a list of records, the stored zone would keep its present ones
+    if not zone.records:  # a zone without records would keep its stored records when it is applied
         raise DocumentError([Problem(location, "", Reason("no_ns_records", zone=name))])
     locations = reader.locations()
     problems = list(nameserver_problems(zone.contents)) if is_whole else []
@@ -98,25 +98,26 @@ def keep_fields(zone: Zone, present: Zone) -> Zone:
     return with_records(present, zone.records)
 
 
-def _has_same_records(zone: Zone, present: Zone) -> bool:
+def _has_same_records(zone: Zone, stored: Zone) -> bool:
     """Whether both have the same records with the same TTLs; `zone` is from a zone file.
 
-    If the stored zone is from a file too, its text has the same notation. Parsing it would take long for a large zone.
+    If the stored zone came from a file too, equal records have equal text. So the texts are compared first, because
+    parsing a large zone is slow.
     """
-    if len(zone.records) != len(present.records):
+    if len(zone.records) != len(stored.records):
         return False
-    if {*zone.records} == {*present.records}:
+    if {*zone.records} == {*stored.records}:
         return True
-    is_from_file = all(record_set.ttl is not None and record_set.name.endswith(".") for record_set in present.records)
+    is_from_file = all(record_set.ttl is not None and record_set.name.endswith(".") for record_set in stored.records)
     # Older releases stored non-ASCII characters as escapes, so the notation may differ.
     has_non_ascii = any(not text.isascii() for record_set in zone.records for text in record_set.data)
     if is_from_file and not has_non_ascii:
         return False
-    return _answers(zone) == _answers(present)
+    return _parsed_sets(zone) == _parsed_sets(stored)
 
 
-def _answers(zone: Zone) -> dict[tuple[dns.name.Name, RdataType], tuple[int, tuple[dns.rdata.Rdata, ...]]]:
-    """TTL and data of each record set. The data are served in this order."""
+def _parsed_sets(zone: Zone) -> dict[tuple[dns.name.Name, RdataType], tuple[int, tuple[dns.rdata.Rdata, ...]]]:
+    """The TTL and data of each record set. The order of the data matters, because it is the order in answers."""
     sets = zone.own_contents.sets
     return {
         (name, type_): (record_set.ttl, record_set.rdatas)
