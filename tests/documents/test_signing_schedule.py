@@ -103,8 +103,8 @@ def test_an_internal_error_in_one_zone_delays_no_other(monkeypatch: pytest.Monke
             raise KeyError("a bug")
         return original(keys, usable, now)
 
-    original = signing_schedule._updated
-    monkeypatch.setattr(signing_schedule, "_updated", updated)
+    original = signing_schedule._keys_while_signed
+    monkeypatch.setattr(signing_schedule, "_keys_while_signed", updated)
     zones = [
         zone(name, records("ns1", "A", "192.0.2.53"), ttl=60, dnssec=True) for name in ("example.com", "example.net")
     ]

@@ -97,7 +97,7 @@ class Draft:
         return conflicts
 
     def rebased_on(self, state: ConsoleState) -> Draft:
-        """The same changes, applied to the node's current documents. Raises DocumentError if a document becomes invalid
+        """A draft with these changes on the node's current documents. Raises DocumentError if a document is invalid
         in combination with the changes of other users."""
         draft = Draft()
         for id, change in self.changes.items():
