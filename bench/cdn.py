@@ -35,12 +35,11 @@ Records = Callable[[str, RdataType, IPv4Address], Sequence[bytes]]
 _HEADER = struct.Struct(">2sHHHHH")
 _RECORD = struct.Struct(">HHIH")
 """What follows the name of a record: type, class, TTL, and the length of the data."""
-_SUBNET = struct.Struct(">HHHBB")
-"""Option code, length, family, source prefix length and scope (RFC 7871 section 6)."""
 
 _AUTHORITATIVE_RESPONSE = 0x8400
 _NAME_OF_QUESTION = b"\xc0\x0c"
 _SUBNET_OPTION = 8
+_IPV4_FAMILY = b"\0\1"
 _UDP_SIZE = 1232
 _ORIGIN = dns.name.from_text(CDN_ZONE).to_wire()
 
@@ -97,13 +96,14 @@ class Cdn:
         type_ = RdataType.make(int.from_bytes(query[type_offset : type_offset + 2]))
         opt = query[question_end:]
         subnet = _subnet_in(opt[1 + _RECORD.size :])
-        client = IPv4Address(subnet.ljust(4, b"\0")) if subnet else source
+        is_ipv4 = subnet.startswith(_IPV4_FAMILY)
+        client = IPv4Address(subnet[4:].ljust(4, b"\0")) if is_ipv4 else source
 
         records = self.records(name.to_text(omit_final_dot=True).lower(), type_, client)
         answer = [_record(_NAME_OF_QUESTION, type_, self.ttl, data) for data in records]
         soa = _ORIGIN + _ORIGIN + struct.pack(">5I", 1, 3600, 600, 86400, self.ttl)
         authority = [] if answer else [_record(_ORIGIN, RdataType.SOA, self.ttl, soa)]
-        additional = [_opt_record(subnet, has_scope=bool(answer))] if opt else []
+        additional = [_opt_record(subnet, has_scope=is_ipv4 and bool(answer))] if opt else []
         header = _HEADER.pack(query[:2], _AUTHORITATIVE_RESPONSE, 1, len(answer), len(authority), len(additional))
         return b"".join([header, query[_HEADER.size : question_end], *answer, *authority, *additional])
 
@@ -113,11 +113,11 @@ def _record(name: bytes, type_: RdataType, ttl: int, data: bytes) -> bytes:
 
 
 def _subnet_in(options: bytes) -> bytes:
-    """The bytes of the client subnet's address among EDNS options; empty if there is none."""
+    """The client subnet among EDNS options: family, prefix length, scope and address (RFC 7871 section 6); or empty."""
     while options:
         code, length = struct.unpack_from(">HH", options)
         if code == _SUBNET_OPTION:
-            return options[_SUBNET.size : 4 + length]
+            return options[4 : 4 + length]
         options = options[4 + length :]
     return b""
 
@@ -126,7 +126,7 @@ def _opt_record(subnet: bytes, *, has_scope: bool) -> bytes:
     """An OPT record that repeats the client subnet. Negative answers have the scope 0 (RFC 7871 section 7.4)."""
     option = b""
     if subnet:
-        prefix_length = 8 * len(subnet)
+        prefix_length = subnet[2]
         scope = prefix_length if has_scope else 0
-        option = _SUBNET.pack(_SUBNET_OPTION, 4 + len(subnet), 1, prefix_length, scope) + subnet
+        option = struct.pack(">HH", _SUBNET_OPTION, len(subnet)) + subnet[:3] + bytes([scope]) + subnet[4:]
     return b"\0" + _RECORD.pack(RdataType.OPT, _UDP_SIZE, 0, len(option)) + option
