@@ -60,7 +60,7 @@ def main() -> None:
 
 
 def _first_error(error: Exception) -> Exception:
-    """The error itself, or the first one in an exception group, because the message of a group says nothing."""
+    """The error itself, or the first error in an exception group, whose own message would not name a cause."""
     while isinstance(error, ExceptionGroup):
         error = error.exceptions[0]
     return error

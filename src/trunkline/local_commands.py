@@ -43,7 +43,10 @@ DEFAULT_CONSOLE = "127.0.0.1:8301"
 
 @contextmanager
 def _logged_errors(log_format: str) -> Iterator[None]:
-    """Like `exit_codes`. But if a program reads the log, the error that ends the process is logged, not printed."""
+    """Turns errors into exit codes, like `exit_codes`.
+
+    If the log is JSON or goes to the systemd journal, the error that ends the process is logged instead of printed.
+    """
     with exit_codes():
         try:
             yield
@@ -234,7 +237,7 @@ def move_store(
 
     For example: trunkline move-store etcd://10.0.0.1:2379/trunkline --state /var/lib/trunkline --dry-run
     """
-    read_store(url, "")
+    read_store(url, follow="")  # raises a usage error for an invalid URL
     from trunkline.cli.output import count
     from trunkline.replication.etcd_url import EtcdUrl
     from trunkline.replication.etcd_url import move_store as move
@@ -243,5 +246,5 @@ def move_store(
         copy = move(state / "store.sqlite", EtcdUrl.parse(url), dry_run=dry_run)
         outcome = "would be moved" if dry_run else f"are moved: start the node with --store {url}"
         kinds = Counter(document.kind.replace("_", " ") for document in copy.contents.documents)
-        counted = ", ".join(count(number, kind) for kind, number in sorted(kinds.items()))
-        print(f"revision {copy.contents.revision}: {counted} {outcome}")
+        document_counts = ", ".join(count(number, kind) for kind, number in sorted(kinds.items()))
+        print(f"revision {copy.contents.revision}: {document_counts} {outcome}")

@@ -8,7 +8,7 @@ from typing import Annotated
 import typer
 
 from trunkline import __version__
-from trunkline.cli.command_list import Entry, Groups, list_of
+from trunkline.cli.command_list import Entry, Groups, create_root_class
 from trunkline.cli.errors import EXIT_CODES
 from trunkline.cli.usage import CONTEXT_SETTINGS
 
@@ -59,7 +59,7 @@ COMMANDS: Groups = {
     },
     "Run": {},
 }
-"""Each command with a few words that fit on one line."""
+"""The commands by group. Each has a summary that fits on one line, and the MODULE:NAME from which it is imported."""
 
 SYNONYMS: Mapping[str, str] = {"get": "show", "list": "show", "ls": "show"}
 """Names that users of other tools type. `--help` does not list them."""
@@ -77,17 +77,17 @@ Exit codes:
 
 
 def create_cli(local: Groups | None = None) -> typer.Typer:
-    """All commands that use the API of a node, and `local` ones that do not."""
+    """The command line with all commands that use a node's API. `local` adds commands that need no node."""
     local = local or {}
     groups = {title: {**commands, **local.get(title, {})} for title, commands in COMMANDS.items()}
-    root_class = list_of(groups, SYNONYMS, ABOUT, DETAILS)
+    root_class = create_root_class(groups, SYNONYMS, ABOUT, DETAILS)
     app = typer.Typer(cls=root_class, pretty_exceptions_enable=False, context_settings=CONTEXT_SETTINGS)
     app.callback()(root_options)
     return app
 
 
-def _show_version(wanted: bool) -> None:
-    if wanted:
+def _show_version(is_requested: bool) -> None:
+    if is_requested:
         print(f"trunkline {__version__}")
         raise typer.Exit
 
@@ -97,4 +97,4 @@ def root_options(
         bool, typer.Option("--version", help="Show the version.", is_eager=True, callback=_show_version)
     ] = False,
 ) -> None:
-    """Options of the command itself."""
+    """The options of `trunkline` without a command, such as `trunkline --version`."""

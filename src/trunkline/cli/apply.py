@@ -27,6 +27,7 @@ from trunkline.runtime.memory import gc_paused
 R = TypeVar("R", bound=ApplyResult | Plan)
 
 Send = Callable[[Documents], R]
+"""Sends documents to the node, to apply or to plan them, and returns the node's result."""
 Parsed = tuple[ParsedDocument, ...]
 
 Prune = Annotated[
@@ -82,10 +83,11 @@ def plan(
 
 
 def _send_files(session: Session, paths: Sequence[Path], origin: str | None, send: Send[R]) -> tuple[R, Parsed]:
-    """Sends the objects in the files. Returns the result, and the parsed objects, to find file and line of warnings.
+    """Sends the objects in the files. Returns the node's result and the parsed objects. The caller needs the parsed
+    objects to add file and line to warnings.
 
     Large JSON files are sent without validation. They are parsed only if the node reports a problem or a warning,
-    because the message needs file and line.
+    because the message needs file and line. Otherwise no parsed objects are returned for them.
     """
     sections = None if origin else unvalidated_sections(session.client, paths)
     if sections is None:
@@ -94,8 +96,8 @@ def _send_files(session: Session, paths: Sequence[Path], origin: str | None, sen
         with waiting_for_node(count_objects(sections)):
             result = send(sections)
     except Exception as error:
-        parsed = read_paths(paths)  # mistakes in the files are reported first
-        if _is_about_request_body(error):  # the validated objects may be accepted
+        parsed = read_paths(paths)  # raises if the files have mistakes, which are reported instead of `error`
+        if _is_about_request_body(error):  # the node may accept the same objects in their validated form
             return _send_parsed(session, parsed, send)
         with problems_located(parsed):
             raise
@@ -103,16 +105,18 @@ def _send_files(session: Session, paths: Sequence[Path], origin: str | None, sen
         return result, ()
     try:
         parsed = read_paths(paths)
-    except DocumentError:  # a node of another release has accepted more than this release would
+    except DocumentError:  # the node runs another release, and has accepted files that this release refuses
         return result, ()
     node_warnings = [warning for warning in result.warnings if not _is_in_request_body(warning)]
-    return session.client.replace(result, warnings=(*reading_warnings(parsed), *node_warnings)), parsed
+    warnings = (*reading_warnings(parsed), *node_warnings)
+    return session.client.replace(result, warnings=warnings), parsed
 
 
 def _send_parsed(session: Session, parsed: Parsed, send: Send[R]) -> tuple[R, Parsed]:
     with problems_located(parsed), waiting_for_node(len(parsed)):
         result = send(documents_to_apply(session.client, parsed))
-    return session.client.replace(result, warnings=(*reading_warnings(parsed), *result.warnings)), parsed
+    warnings = (*reading_warnings(parsed), *result.warnings)
+    return session.client.replace(result, warnings=warnings), parsed
 
 
 def _is_about_request_body(error: Exception) -> bool:

@@ -57,7 +57,7 @@ def enable(session: Session, document: KindAndName, reason: Reason = "", wait: A
 
     For example: trunkline enable gtm.example.com
     """
-    _set_enabled(session, document, True, reason, wait)
+    _set_enabled(session, document, enabled=True, reason=reason, wait=wait)
 
 
 def disable(session: Session, document: KindAndName, reason: Reason = "", wait: AllNodes = False) -> None:
@@ -68,7 +68,7 @@ def disable(session: Session, document: KindAndName, reason: Reason = "", wait: 
 
     For example: trunkline disable pool Mobile --reason 'new racks'
     """
-    _set_enabled(session, document, False, reason, wait)
+    _set_enabled(session, document, enabled=False, reason=reason, wait=wait)
 
 
 def override(
@@ -124,8 +124,8 @@ def delete(
     print_change(session, result, wait)
 
 
-def _set_enabled(session: Session, document: list[str], enabled: bool, reason: str, wait: bool) -> None:
-    kind, key = _find(session, document)
+def _set_enabled(session: Session, arguments: list[str], *, enabled: bool, reason: str, wait: bool) -> None:
+    kind, key = _find_document(session, arguments)
     result = session.client.patch(kind, key, {"enabled": enabled}, why=reason)
 
     def render(result: ApplyResult) -> Output:
@@ -139,17 +139,17 @@ def _set_enabled(session: Session, document: list[str], enabled: bool, reason: s
     print_change(session, result, wait, render)
 
 
-def _find(session: Session, document: list[str]) -> tuple[str, str]:
-    """Kind and key of the document that the arguments name."""
-    if len(document) == 1:
-        return find_by_name(session.client, document[0])
-    if len(document) > 2:
+def _find_document(session: Session, arguments: list[str]) -> tuple[str, str]:
+    """The kind and key of the document that the arguments `[KIND] NAME` refer to."""
+    if len(arguments) == 1:
+        return find_by_name(session.client, arguments[0])
+    if len(arguments) > 2:
         raise typer.BadParameter("only one object, as [KIND] NAME: put quotes around a name with spaces")
-    kind = read_kind(document[0])
+    kind = read_kind(arguments[0])
     if kind not in CAN_BE_DISABLED:
         kinds = ", ".join(CAN_BE_DISABLED)
         raise typer.BadParameter(f"a {kind} cannot be enabled or disabled, only these kinds can: {kinds}")
-    return kind, full_key(session.client, kind, document[1])
+    return kind, full_key(session.client, kind, arguments[1])
 
 
 def rename(

@@ -39,11 +39,11 @@ Locate = Callable[[Sequence[Problem]], Iterable[Problem]]
 def print_change(
     session: Session, result: ApplyResult, wait: bool, render: Callable[[ApplyResult], Output] | None = None
 ) -> None:
-    """Prints what a write did, and waits for all nodes if the user wants that."""
+    """Prints what a write changed. With `wait`, first waits until all reachable nodes use the change."""
     if wait:
         is_override = {change.kind for change in result.documents} == {"override"}
-        all_use_it = _wait_for_nodes(session, result.revision, is_override=is_override)
-        result = session.client.replace(result, published=result.published or all_use_it)
+        is_in_effect_everywhere = _wait_for_nodes(session, result.revision, is_override=is_override)
+        result = session.client.replace(result, published=result.published or is_in_effect_everywhere)
     render = render or render_applied
     session.print(result, render(result))
 
@@ -59,7 +59,7 @@ def render_applied(result: ApplyResult, locate: Locate = list) -> Output:
 
 
 def effect_of(result: ApplyResult) -> str:
-    """Whether the node uses a write already."""
+    """The words that say whether the node already answers from a write."""
     return "in effect" if result.published else "saved, not in effect on this node yet"
 
 
@@ -69,7 +69,10 @@ def print_plan(session: Session, plan: Plan) -> None:
 
 
 def render_plan(plan: Plan, locate: Locate = list, *, list_all: bool = False) -> Output:
-    """The documents and answers that a write would change, and its warnings. For `list_all`, see `changed_answers`."""
+    """The documents and answers that a write would change, and its warnings.
+
+    With `list_all`, each access domain has its own row, even if others change in the same way.
+    """
     yield from _document_changes(plan.documents)
     yield from _warnings(plan.warnings, locate)
     yield from changed_answers(plan.answers, list_all=list_all)
@@ -91,7 +94,7 @@ def render_plan(plan: Plan, locate: Locate = list, *, list_all: bool = False) ->
 def changed_answers(answers: Sequence[AnswerChange], *, list_all: bool) -> Output:
     """The answers that a plan or a simulation changes.
 
-    Access domains that change in the same way share a row. With `list_all`, each has its own.
+    Access domains that change in the same way share a row. With `list_all`, each has its own row.
     """
     if not answers:
         return
@@ -116,7 +119,7 @@ def _answer_cell(answer: str) -> Text:
 
 
 def groups_of(answers: Iterable[R], *, list_all: bool) -> Sequence[AnswerGroup[R]]:
-    """The groups of these answers. With `list_all`, each answer is a group of its own."""
+    """Groups the access domains whose answers are alike. With `list_all`, each answer is a group of its own."""
     if list_all:
         return [group for answer in answers for group in group_answers([answer]).groups]
     return group_answers(answers).groups
@@ -149,32 +152,33 @@ def _warnings(warnings: Sequence[Problem], locate: Locate) -> Iterator[Text]:
 
 
 def _wait_for_nodes(session: Session, revision: int, *, is_override: bool) -> bool:
-    """Waits until all reachable nodes answer from that revision, and names the nodes that do not.
+    """Waits until all reachable nodes answer from `revision`, and prints the names of the nodes that do not.
 
-    Returns whether all of them do. An override takes effect on a node as soon as the node has received it.
+    Returns whether all reachable nodes do. An override takes effect on a node as soon as the node has received it.
+    The wait ends after NODES_TIMEOUT, unless a staged rollout is still due to reach a node.
     """
 
     def is_behind(node: Member) -> bool:
-        in_effect = node.followed if is_override else node.published
-        return node.reachable and in_effect < revision
+        revision_in_effect = node.followed if is_override else node.published
+        return node.reachable and revision_in_effect < revision
 
     while True:
         nodes = session.client.nodes(revision, NODES_TIMEOUT)
-        behind = [node for node in nodes if is_behind(node)]
-        if not any(node.rollout is RolloutState.WAITING for node in behind):
+        lagging_nodes = [node for node in nodes if is_behind(node)]
+        if not any(node.rollout is RolloutState.WAITING for node in lagging_nodes):
             break
     for node in nodes:
         if not node.reachable:
             print_error(f"node {node.name} cannot be reached: it gets the change when it is back")
-    for node in behind:
+    for node in lagging_nodes:
         print_error(f"node {node.name} still uses revision {node.published}")
-    for reason in reasons_of(behind):
+    for reason in reasons_of(lagging_nodes):
         print_error(reason)
-    return not behind
+    return not lagging_nodes
 
 
 def reasons_of(nodes: Iterable[Member]) -> list[str]:
-    """Why nodes do not answer from the newest documents, each reason once."""
+    """Why nodes do not answer from the newest documents: one text for each reason, with the names of its nodes."""
     names_by_reason: dict[str, list[str]] = {}
     for node in nodes:
         if node.because:

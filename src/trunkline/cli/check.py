@@ -33,18 +33,20 @@ def check_paths(
 ) -> None:
     """Prints the number of documents, and warnings; raises DocumentError with file and line of each problem.
 
-    `check_channels` finds invalid URLs, if alerts are installed on this machine.
+    `check_channels` finds invalid URLs in a contact group. The default checks nothing, for a machine on which the
+    libraries for alerts are not installed.
     """
     parsed = read_paths(paths, origin)
     config = Config.of(documents_of(parsed))
     documents = config.documents.values()
-    problems, without_records = _split_off_zones_without_records(config, check(config, known_lines))
+    problems, missing_records_warnings = _split_off_zones_without_records(config, check(config, known_lines))
+    # Only the first kind of problems that occurs is reported. No documents are stored, so all of them count as new.
     problems = texts_too_long(documents, {}) or refused_names(documents, {}) or problems
     if not problems:
         problems = [problem for group in config.contact_groups.values() for problem in check_channels(group)]
     if problems:
         raise DocumentError(located(problems, parsed))
-    config_warnings = [*without_records, *warn(config), *warn_of_lines(config)]
+    config_warnings = [*missing_records_warnings, *warn(config), *warn_of_lines(config)]
     warnings = reading_warnings(parsed) + located(config_warnings, parsed)
     if as_json:
         print_json({"documents": len(parsed), "warnings": [asdict(warning.texts) for warning in warnings]})
@@ -62,11 +64,11 @@ def _split_off_zones_without_records(
 
     A zone that has only settings lacks NS records. That is only a warning, because a node may have the zone's records.
     """
-    settings_only = {f"{zone.kind} {zone.key}" for zone in config.zones.values() if has_only_settings(zone)}
+    zones_without_records = {f"{zone.kind} {zone.key}" for zone in config.zones.values() if has_only_settings(zone)}
     errors = []
     warnings = []
     for problem in problems:
-        if problem.place in settings_only and problem.reason.code == "no_ns_records":
+        if problem.place in zones_without_records and problem.reason.code == "no_ns_records":
             warnings.append(Problem(problem.place, problem.field, Reason("records_elsewhere")))
         else:
             errors.append(problem)

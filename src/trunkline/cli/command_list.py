@@ -17,29 +17,31 @@ from trunkline.cli.usage import PlainCommand, group_of
 
 @dataclass(frozen=True, slots=True)
 class Entry:
-    """A command in the list: a few words about it, and MODULE:NAME of its function or its group of commands."""
+    """A command in the list that `trunkline --help` prints."""
 
     about: str
+    """A summary that fits on one line."""
     source: str
+    """MODULE:NAME of the command's function, or of its group of subcommands."""
 
 
 Groups = Mapping[str, Mapping[str, Entry]]
-"""Commands by name, in groups by title."""
+"""The commands by the title of their group, and then by their name."""
 
 
 class LazyCommands(Mapping[str, Any]):
-    """Commands by name, as Typer expects them."""
+    """Commands by name, as Typer expects them. Each command is imported when it is first looked up."""
 
     def __init__(self, entries: Mapping[str, Entry], synonyms: Mapping[str, str]) -> None:
         self._sources = {name: entry.source for name, entry in entries.items()}
         self._sources |= {name: entries[command].source for name, command in synonyms.items()}
-        self._hidden = synonyms.keys()
+        self._hidden_names = synonyms.keys()
         self._imported: dict[str, Any] = {}
 
     def __getitem__(self, name: str) -> Any:
         source = self._sources[name]
         if name not in self._imported:
-            is_hidden = name in self._hidden
+            is_hidden = name in self._hidden_names
             self._imported[name] = _import_command(name, source, hidden=is_hidden)
         return self._imported[name]
 
@@ -50,8 +52,8 @@ class LazyCommands(Mapping[str, Any]):
         return len(self._sources)
 
 
-def list_of(groups: Groups, synonyms: Mapping[str, str], about: str, details: str) -> type[TyperGroup]:
-    """The class of a root command with these groups. `synonyms` are further names of commands, which are not listed.
+def create_root_class(groups: Groups, synonyms: Mapping[str, str], about: str, details: str) -> type[TyperGroup]:
+    """The class of a root command that has these groups. `synonyms` are other names of commands, and are not listed.
 
     `--help` prints the list of commands, followed by `details`. Without arguments, only the list is printed.
     """
@@ -59,7 +61,7 @@ def list_of(groups: Groups, synonyms: Mapping[str, str], about: str, details: st
     name_width = max(map(len, entries)) + 2
 
     class CommandList(TyperGroup):
-        """Prints its help without Rich, which takes longer to import than all the rest."""
+        """Prints its help without the library Rich, whose import would take longer than the whole command."""
 
         def __init__(self, **settings: Any) -> None:
             super().__init__(**settings)
@@ -77,7 +79,7 @@ def list_of(groups: Groups, synonyms: Mapping[str, str], about: str, details: st
             formatter.write(f"{self._list(ctx)}\n{details}\n")
 
         def _list(self, ctx: Any) -> str:
-            """The groups, with a line for each command."""
+            """The text that lists the groups, with a line for each command."""
             parts = [f"Usage: {ctx.command_path} COMMAND [ARGS]...\n{about}\n"]
             for title, group in groups.items():
                 parts.append(typer.style(f"\n{title}\n", bold=True))

@@ -44,11 +44,11 @@ COUNTDOWN_INTERVAL = 10.0
 def put_overrides(
     client: Client, addresses: Iterable[str], state: str, reason: str, duration: str | None, *, alert: bool = False
 ) -> ApplyResult:
-    """Writes the overrides of these addresses, all or none; raises NotFound if an address does not exist."""
+    """Writes the overrides of these addresses in one revision. Raises NotFound if an address does not exist."""
     for name in addresses:
         _override_document(name, state, reason, duration, time.time())  # raises if an option is invalid
         require_address(client, name)
-    now = client.node_time()  # the responses above have shown the node's clock
+    now = client.node_time()  # the client knows the node's time from the responses to the requests above
     overrides = (_override_document(name, state, reason, duration, now) for name in addresses)
     return client.apply([override.model_copy(update={"alert": alert}) for override in overrides], why=reason)
 
@@ -79,11 +79,11 @@ def drain(
             raise typer.BadParameter("--at needs --for, and cannot wait: write --at 02:00 --for 2h")
         _plan_maintenance(session, names, reason, at, duration, alert)
         return
-    earlier = _overrides(session.client, names)
+    earlier_overrides = _overrides(session.client, names)
     result = put_overrides(session.client, names, "drain", reason, duration, alert=alert)
     for change in result.documents:
-        if change.key in earlier:
-            print_error(_replacement_notice(change.key, earlier[change.key]))
+        if change.key in earlier_overrides:
+            print_error(_replacement_notice(change.key, earlier_overrides[change.key]))
     drains = _drains(session.client, names)
     clock_offset = session.client.node_time() - time.time()
     while wait:
@@ -100,7 +100,7 @@ def drain(
 
 
 def _replacement_notice(name: str, earlier: OverrideStatus) -> str:
-    """Names the override that a drain replaces, because its author may rely on it."""
+    """A notice about the override that a drain replaces. It is printed because the override's author may rely on it."""
     noun = "drain" if earlier.state == "drain" else f"override ({earlier.state})"
     author = earlier.by or "an unknown user"
     end = f"was to end at {format_time(earlier.expires)}" if earlier.expires else "had no end"
@@ -114,11 +114,11 @@ def _plan_maintenance(
     starts = round(read_later_time(start, time.time()))
     ends = starts + read_duration(duration)
     fields = {"reason": reason, "starts": starts, "ends": ends, "alert": alert}
-    planned = []
+    maintenances = []
     for name in names:
         require_address(session.client, name)
-        planned.append(read_document(Maintenance, {"name": name, **fields}, lambda path: Maintenance.kind))
-    result = session.client.apply(planned, why=reason)
+        maintenances.append(read_document(Maintenance, {"name": name, **fields}, lambda path: Maintenance.kind))
+    result = session.client.apply(maintenances, why=reason)
     lines = [Text(f"{_title(names)} will be drained from {format_time(starts)} until {format_time(ends)}")]
     for change in result.documents:
         if change.what == "changed":
@@ -128,7 +128,7 @@ def _plan_maintenance(
 
 
 def _override_document(address: str, state: str, reason: str, duration: str | None, now: float) -> Override:
-    """The override of an address that begins now. Raises a usage error, or DocumentError."""
+    """An override of an address, starting at `now`. Raises a usage error or DocumentError if an option is invalid."""
     if not reason.strip():
         command = f"trunkline override --reason '…' {shell_arguments(address, state)}"
         raise typer.BadParameter(f"a reason is required: {command}")
@@ -138,7 +138,7 @@ def _override_document(address: str, state: str, reason: str, duration: str | No
 
 
 def _overrides(client: Client, names: Sequence[str]) -> Mapping[str, OverrideStatus]:
-    """The overrides of these addresses, and perhaps of others."""
+    """The overrides of these addresses, by the address's name. The result may include other addresses too."""
     filters = {"contains": names[0]} if len(names) == 1 else {}
     rows = client.statuses(AddressStatus, **filters)
     return {row.name: row.override for row in rows if row.override}
@@ -154,7 +154,10 @@ def _drains(client: Client, names: Sequence[str]) -> Mapping[str, OverrideStatus
 
 
 def _drained_at(drains: Mapping[str, OverrideStatus]) -> float:
-    """When caches have expired, in seconds since the epoch; raises Conflict if that will not happen."""
+    """The time at which all these addresses have expired from caches, in seconds since the epoch.
+
+    Raises Conflict if an address is no longer being drained, or is still in answers.
+    """
     for name, override in drains.items():
         if override.state != "drain":
             raise Conflict(f"{name} has been forced {override.state} meanwhile")
@@ -179,14 +182,14 @@ def _render(drains: Mapping[str, OverrideStatus], now: float) -> Output:
     if not drained:
         return
     names = list(drained)
-    end = _drained_at(drained)
+    drained_at = _drained_at(drained)
     verb = "is" if len(names) == 1 else "are"
-    expiry = "it expires" if len(names) == 1 else "they expire"
-    if end > now:
-        caches = f"{expiry} from caches in {math.ceil(end - now)} s, at {format_time(end)}"
+    expire_phrase = "it expires" if len(names) == 1 else "they expire"
+    if drained_at > now:
+        cache_state = f"{expire_phrase} from caches in {math.ceil(drained_at - now)} s, at {format_time(drained_at)}"
     else:
-        caches = "caches have expired"
-    yield Text(f"{_title(names)} {verb} no longer in any answer; {caches}")
+        cache_state = "caches have expired"
+    yield Text(f"{_title(names)} {verb} no longer in any answer; {cache_state}")
     if expires := drained[names[0]].expires:
         yield Text(f"the drain ends at {format_time(expires)}", "dim")
     else:

@@ -29,7 +29,7 @@ RECOVERY_TIMEOUT = 30.0
 """Seconds to wait for the server after the drill. If it is still not available then, that is reported."""
 
 CLOCK_TOLERANCE = 2.0
-"""Seconds by which the override may expire early, because the clocks of node and command differ."""
+"""Seconds by which the override may expire early, because the node's clock differs from this machine's."""
 
 INTERRUPTED = 130
 """The exit code after Ctrl-C."""
@@ -40,12 +40,12 @@ MAX_NAMES = 10
 STYLES = {"completed": "green", "aborted": "red", "interrupted": "yellow"}
 
 Answers = Mapping[tuple[str, str], tuple[str, ...]]
-"""Endpoints by access domain and line."""
+"""The endpoints in each answer, by access domain and line."""
 
 
 @dataclass(frozen=True, slots=True)
 class Moved:
-    """An answer that changed for the clients on a line: `before` is from the start of the drill."""
+    """An answer that changed for the clients on a line. `before` is the answer at the start of the drill."""
 
     access_domain: str
     line: str
@@ -55,39 +55,42 @@ class Moved:
 
 @dataclass(frozen=True, slots=True)
 class Report:
-    """The result of a drill, as it is printed with `--json`. Durations are in seconds.
-
-    `outcome` is "completed", "aborted" or "interrupted", and `because` says why. `moved` has the answers that were
-    changed at the end of the drill. `not_restored` has the answers that still differ after the recovery.
-    `recovered_after` is None if the server stays unavailable.
-    """
+    """The result of a drill, as it is printed with `--json`. Durations are in seconds."""
 
     address: str
     started: float
+    """In seconds since the epoch."""
     outcome: str
+    """One of "completed", "aborted" and "interrupted"."""
     because: str
+    """Why the drill was aborted or interrupted."""
     seconds: float
+    """How long the server was out of service."""
     moved: tuple[Moved, ...]
+    """The answers that differed from the original ones just before the server returned."""
     published_after: float
     caches_expired_after: float
     recovered_after: float | None
+    """How long the server took to become available after the drill; None if it stayed unavailable."""
     not_restored: tuple[Moved, ...]
+    """The answers that still differ after the recovery."""
 
 
 @dataclass(frozen=True, slots=True)
 class Situation:
-    """The state, at one time, of the access domains that can answer with the server of the drill.
-
-    `addresses` has all addresses that each access domain can answer with, and `ttl` is the largest of their TTLs.
-    `endpoint` and `override` are the server's.
-    """
+    """A momentary state of the affected access domains: those that can answer with the server of the drill."""
 
     available: frozenset[str]
+    """The names of all available addresses."""
     addresses: Mapping[str, frozenset[str]]
+    """For each affected access domain, the names of all addresses that it can answer with."""
     answers: Answers
     ttl: int
+    """The largest TTL of the affected access domains."""
     endpoint: str
+    """The server's IP address or domain name."""
     override: OverrideStatus | None = None
+    """The server's override, if it has one."""
 
 
 def drill(
@@ -127,24 +130,25 @@ def drill(
 
 
 def _run(client: Client, server: str, before: Situation, reason: str, duration: str) -> Report:
-    """Takes the server out and puts it back, whatever happens in between."""
+    """Takes the server out of service and puts it back, even if an error occurs in between."""
     started = time.time()
-    start = time.monotonic()
+    monotonic_start = time.monotonic()
     revision = None
     moved: tuple[Moved, ...] = ()
     try:
         revision = put_overrides(client, [server], "down", reason, duration).revision
-        published_after = time.monotonic() - start
+        published_after = time.monotonic() - monotonic_start
         print_error(f"{server} is out of service for {duration}; Ctrl-C ends the drill")
         caches_expire = format_time(time.time() + before.ttl)
         print_error(f"new answers after {published_after:.2f} s, in all caches at {caches_expire}")
-        outcome, cause, moved = _follow(client, server, before, start + read_duration(duration))
+        deadline = monotonic_start + read_duration(duration)
+        outcome, cause, moved = _follow(client, server, before, deadline)
     except KeyboardInterrupt:
         outcome = "interrupted"
         cause = "Ctrl-C"
-        published_after = time.monotonic() - start
+        published_after = time.monotonic() - monotonic_start
     finally:
-        lasted = time.monotonic() - start
+        seconds_out = time.monotonic() - monotonic_start
         with suppress(NotFound, Conflict):  # the override has expired, or another user has replaced it
             client.delete(Override.kind, server, why="the drill ended", expected=revision)
     recovered_after, not_restored = _recovery(client, server, before)
@@ -153,7 +157,7 @@ def _run(client: Client, server: str, before: Situation, reason: str, duration: 
         started=started,
         outcome=outcome,
         because=cause,
-        seconds=lasted,
+        seconds=seconds_out,
         moved=moved,
         published_after=published_after,
         caches_expired_after=published_after + before.ttl,
@@ -169,16 +173,16 @@ def _follow(client: Client, server: str, before: Situation, end: float) -> tuple
     """
     moved: tuple[Moved, ...] = ()
     try:
-        for now in _situations(client, server, end):
-            if failed := failed_since(server, before, now):
-                return "aborted", f"{', '.join(failed)} failed meanwhile", moved
-            if now.override is None and end - time.monotonic() > CLOCK_TOLERANCE:
+        for situation in _situations(client, server, end):
+            if failed_addresses := failed_since(server, before, situation):
+                return "aborted", f"{', '.join(failed_addresses)} failed meanwhile", moved
+            if situation.override is None and end - time.monotonic() > CLOCK_TOLERANCE:
                 return "aborted", "the override was cleared", moved
-            if now.override is None:
-                break
-            changed = changed_answers(before.answers, now.answers)
-            if changed != moved:
-                moved = changed
+            if situation.override is None:
+                break  # the override has expired on time
+            now_moved = changed_answers(before.answers, situation.answers)
+            if now_moved != moved:
+                moved = now_moved
                 for (line, old_answer, new_answer), names in _grouped(moved).items():
                     print_error(f"  clients on {line}: {old_answer} → {new_answer} ({count(len(names), 'name')})")
     except KeyboardInterrupt:
@@ -189,14 +193,14 @@ def _follow(client: Client, server: str, before: Situation, end: float) -> tuple
 def _recovery(client: Client, server: str, before: Situation) -> tuple[float | None, tuple[Moved, ...]]:
     """Waits until the server is available again. Returns how long that took, and the answers that are not as before."""
     start = time.monotonic()
-    for now in _situations(client, server, start + RECOVERY_TIMEOUT):
-        if server in now.available:
-            return time.monotonic() - start, changed_answers(before.answers, now.answers)
+    for situation in _situations(client, server, start + RECOVERY_TIMEOUT):
+        if server in situation.available:
+            return time.monotonic() - start, changed_answers(before.answers, situation.answers)
     return None, ()
 
 
 def _situations(client: Client, server: str, end: float) -> Iterator[Situation]:
-    """The situation now and after each change, until `end` on the monotonic clock."""
+    """Yields the current situation, and a new one after each change, until `end` on the monotonic clock."""
     etag = ""
     while not etag or time.monotonic() < end:
         remaining = max(0.0, end - time.monotonic())
@@ -207,11 +211,11 @@ def _situations(client: Client, server: str, end: float) -> Iterator[Situation]:
 
 
 def _read_situation(client: Client, server: str) -> Situation:
-    """Reads the addresses first, so that the answers are at least as new as their statuses."""
+    """Fetches the situation. Addresses are read first, so the answers are at least as new as the addresses' states."""
     addresses = client.statuses(AddressStatus)
     pools = client.statuses(PoolStatus)
-    with_server = [pool.name for pool in pools if server in pool.addresses]
-    domains = [row for pool in with_server for row in client.statuses(DomainStatus, pool=pool)]
+    pools_with_server = [pool.name for pool in pools if server in pool.addresses]
+    domains = [row for pool in pools_with_server for row in client.statuses(DomainStatus, pool=pool)]
     return situation_of(server, addresses, pools, domains)
 
 
@@ -219,58 +223,62 @@ def situation_of(
     server: str, addresses: Iterable[AddressStatus], pools: Iterable[PoolStatus], domains: Iterable[DomainStatus]
 ) -> Situation:
     """The situation from the statuses of all addresses and pools. `domains` must include all that use the server."""
-    members = {pool.name: frozenset(pool.addresses) for pool in pools if pool.enabled}
-    by_name = {address.name: address for address in addresses}
+    addresses_by_pool = {pool.name: frozenset(pool.addresses) for pool in pools if pool.enabled}
+    status_by_address = {address.name: address for address in addresses}
     enabled_domains = {f"{domain.name}/{domain.type}": domain for domain in domains if domain.enabled}
-    candidates = {
-        key: frozenset(name for pool in domain.pools for name in members.get(pool, ()))
+    addresses_by_domain = {
+        key: frozenset(name for pool in domain.pools for name in addresses_by_pool.get(pool, ()))
         for key, domain in enabled_domains.items()
     }
-    affected = {key: domain for key, domain in enabled_domains.items() if server in candidates[key]}
+    affected_domains = {key: domain for key, domain in enabled_domains.items() if server in addresses_by_domain[key]}
     return Situation(
-        available=frozenset(name for name, address in by_name.items() if address.available),
-        addresses={key: candidates[key] for key in affected},
-        answers={(key, row.line): row.answer for key, domain in affected.items() for row in domain.answers},
-        ttl=max((domain.ttl for domain in affected.values()), default=0),
-        endpoint=by_name[server].endpoint,
-        override=by_name[server].override,
+        available=frozenset(name for name, address in status_by_address.items() if address.available),
+        addresses={key: addresses_by_domain[key] for key in affected_domains},
+        answers={(key, row.line): row.answer for key, domain in affected_domains.items() for row in domain.answers},
+        ttl=max((domain.ttl for domain in affected_domains.values()), default=0),
+        endpoint=status_by_address[server].endpoint,
+        override=status_by_address[server].override,
     )
 
 
-def refusal(server: str, now: Situation, minimum: int) -> str | None:
+def refusal(server: str, situation: Situation, minimum: int) -> str | None:
     """Why the drill must not start; None if it may.
 
     `minimum` is the number of other available addresses that each access domain must keep.
     """
-    if now.override:
+    if situation.override:
         return f"{server} has an override already: trunkline override {shell_arguments(server)} clear"
-    if server not in now.available:
+    if server not in situation.available:
         return f"{server} is not available now"
-    if not any(now.endpoint in answer for answer in now.answers.values()):
+    if not any(situation.endpoint in answer for answer in situation.answers.values()):
         return f"no answer contains {server} now, so that a drill would change nothing"
-    remaining = now.available - {server}
-    endangered = [key for key, addresses in now.addresses.items() if len(addresses & remaining) < minimum]
-    if endangered:
+    remaining_addresses = situation.available - {server}
+    endangered_domains = [
+        key for key, addresses in situation.addresses.items() if len(addresses & remaining_addresses) < minimum
+    ]
+    if endangered_domains:
         too_few = "no available address" if minimum == 1 else f"fewer than {minimum} available addresses"
-        return f"without {server} there would be {too_few} for {first_names(sorted(endangered), MAX_NAMES)}"
+        return f"without {server} there would be {too_few} for {first_names(sorted(endangered_domains), MAX_NAMES)}"
     return None
 
 
 def failed_since(server: str, before: Situation, now: Situation) -> list[str]:
-    """The other addresses of the same access domains that have failed since the start. They abort the drill."""
-    others = {name for addresses in before.addresses.values() for name in addresses if name != server}
-    return sorted((others & before.available) - now.available)
+    """The other addresses of the affected access domains that have failed since `before`. Any aborts the drill."""
+    other_addresses = {name for addresses in before.addresses.values() for name in addresses if name != server}
+    return sorted((other_addresses & before.available) - now.available)
 
 
 def changed_answers(before: Answers, now: Answers) -> tuple[Moved, ...]:
-    """The answers that differ."""
-    keys = sorted(before.keys() | now.keys())
-    compared = (Moved(*key, before.get(key, ()), now.get(key, ())) for key in keys)
-    return tuple(move for move in compared if move.before != move.after)
+    """The answers that differ between two times, sorted by access domain and line."""
+    moves = []
+    for key in sorted(before.keys() | now.keys()):
+        access_domain, line = key
+        moves.append(Moved(access_domain, line, before=before.get(key, ()), after=now.get(key, ())))
+    return tuple(move for move in moves if move.before != move.after)
 
 
 def _render(report: Report) -> Output:
-    """Who moved, how fast, and the recovery."""
+    """The report as text: which clients got other answers, how quickly, and whether the server has recovered."""
     if report.moved:
         yield _table(report.moved)
         yield ""
@@ -278,11 +286,11 @@ def _render(report: Report) -> Output:
     if report.because:
         outcome.append(f": {report.because}", "default")
     new_answers = f"published after {report.published_after:.2f} s"
-    expired = report.caches_expired_after
-    if expired > report.seconds:
-        new_answers += f"; the drill ended before all caches expired (after {expired:.0f} s)"
+    expired_after = report.caches_expired_after
+    if expired_after > report.seconds:
+        new_answers += f"; the drill ended before all caches expired (after {expired_after:.0f} s)"
     else:
-        new_answers += f", in all caches after {expired:.0f} s"
+        new_answers += f", in all caches after {expired_after:.0f} s"
     if report.recovered_after is None:
         command = f"trunkline show {shell_arguments(report.address)}"
         recovery = Text(f"{report.address} is not available again: {command}", "red")
@@ -303,7 +311,7 @@ def _render(report: Report) -> Output:
 
 
 def _table(moved: Sequence[Moved]) -> RenderableType:
-    rows = [(*change, first_names(names, 3)) for change, names in _grouped(moved).items()]
+    rows = [(line, old, new, first_names(names, limit=3)) for (line, old, new), names in _grouped(moved).items()]
     return table("line", "before", "after", "access domains", rows=rows[:MAX_ROWS])
 
 

@@ -1,4 +1,4 @@
-"""Exit codes, errors as lines on standard error, and texts without control characters."""
+"""Defines the exit codes, prints errors to standard error, and removes control characters from texts."""
 
 from __future__ import annotations
 
@@ -82,12 +82,12 @@ _TERMINAL_CONTROLS = re.compile(rf"[\x00-\x08\x0b-\x1f\x7f-\x9f{DIRECTION_MARKS}
 
 
 def escape(text: str) -> str:
-    """The text without control characters: documents must not be able to control the terminal, or reverse its text."""
+    """Replaces control characters, so that a document cannot control the terminal or reverse the direction of text."""
     return _TERMINAL_CONTROLS.sub("\N{REPLACEMENT CHARACTER}", text)
 
 
 def escape_quoted(text: str) -> str:
-    """JSON or YAML with control characters as escape sequences. Within double quotes, the value stays the same."""
+    """Writes the control characters in JSON or YAML as escape sequences. In double quotes, these keep the value."""
     return _TERMINAL_CONTROLS.sub(lambda control: f"\\u{ord(control[0]):04x}", text)
 
 

@@ -1,4 +1,4 @@
-"""Commands that explain and change nothing: probe, explain, simulate, references."""
+"""The diagnostic commands probe, explain, simulate and references. They change nothing."""
 
 from __future__ import annotations
 
@@ -105,7 +105,7 @@ def _render_explanation(result: Explanation) -> Output:
 
 
 def _steps(result: Explanation) -> Iterator[tuple[str, str | Text]]:
-    """The steps from the name and the client to the choice."""
+    """Rows of label and text that show how the queried name and the client's address led to the choice."""
     if len(result.chain) > 1:
         yield "name", " → ".join(result.chain)
     yield "client", f"{result.network} is on {' › '.join(result.asker_lines)}"
@@ -123,9 +123,9 @@ def _steps(result: Explanation) -> Iterator[tuple[str, str | Text]]:
 def _pools(result: Explanation) -> Tree:
     tree = Tree(Text("pools", "dim"), guide_style="dim")
     for pool in result.pools:
-        branch = tree.add(_candidate(pool, _verdict(pool)))
+        branch = tree.add(_candidate(pool, _choice_and_reason(pool)))
         for address in pool.addresses:
-            reason = _verdict(address) if pool.chosen else _reason(address)
+            reason = _choice_and_reason(address) if pool.chosen else _reason(address)
             branch.add(_candidate(address, reason))
     return tree
 
@@ -140,7 +140,7 @@ def _candidate(candidate: Considered, reason: str) -> Text:
     return Text.assemble(sign, name, endpoint, lines, "  ", health_text(health), (f"  {reason}", "dim"))
 
 
-def _verdict(candidate: Considered) -> str:
+def _choice_and_reason(candidate: Considered) -> str:
     reason = _reason(candidate)
     if candidate.chosen:
         return f"{reason}; chosen" if reason else "chosen"

@@ -29,10 +29,10 @@ def export(session: Session, without_secrets: WithoutSecrets = False) -> None:
     For example: trunkline export > gtm.yaml
     """
     sections = session.client.documents(secrets=not without_secrets).body
-    omitted = [section for section in SECTIONS if section not in sections]
-    missing = [section for section in omitted if section != "maintenance"]
-    if missing:
-        names = ", ".join(missing)
+    omitted_sections = [section for section in SECTIONS if section not in sections]
+    unreadable_sections = [section for section in omitted_sections if section != "maintenance"]
+    if unreadable_sections:
+        names = ", ".join(unreadable_sections)
         print_error(f"left out, because this token may not read them: {names} (apply --prune would delete them)")
     if session.as_json:
         print_json(sections)
@@ -53,7 +53,7 @@ def sections_to_yaml(sections: Json) -> str:
 def _list_item(body: Json) -> str:
     """A document as an item of a YAML list, exactly as `to_yaml` would write it.
 
-    PyYAML needs a minute for 100,000 documents, so the text of repeated fields is cached.
+    PyYAML needs a minute for 100,000 documents, so the text of fields that many documents share is cached.
     """
     if not any(isinstance(value, list | dict) for value in body.values()):
         return to_yaml([body])
@@ -61,18 +61,20 @@ def _list_item(body: Json) -> str:
 
 
 def _field(name: str, value: Json) -> str:
+    """The YAML lines of one field of a document. All lines except the first are indented by two spaces."""
     if value.__class__ is str and _PLAIN_NAME.fullmatch(value):
         return f"{name}: {value}\n"
     if name in RECORD_FIELDS and value:
         return "".join([f"{name}:\n", *map(_record_set, value)])
-    marshalled = marshal.dumps((name, value), 2)  # a key for the cache, because lists and dicts are not hashable
+    # Lists and dicts are not hashable, so the key for the cache is bytes. Version 2 gives equal values equal bytes.
+    marshalled = marshal.dumps((name, value), 2)
     if len(marshalled) < MAX_CACHED_FIELD:
         return _marshalled_field(marshalled)
     return _marshalled_field.__wrapped__(marshalled)  # without the cache
 
 
 _PLAIN_NAME = re.compile(r"[a-z][a-z0-9-]*(\.[a-z][a-z0-9-]*)+")
-"""Most domain names. They need no quotes."""
+"""Matches most domain names. A name that matches needs no quotes."""
 
 RECORD_FIELDS = ("records", "dynamic_records")
 """The fields of a zone that may have 100,000 record sets."""
@@ -81,21 +83,21 @@ MAX_LINE_LENGTH = 90
 """Lines of this length or more are left to PyYAML, because it may wrap them."""
 
 _UNQUOTED = re.compile(r"[a-z][a-z0-9_-]*\.[a-z0-9._-]*|\d+(\.\d+){3}|\d+( [a-z0-9._-]+)+", re.IGNORECASE)
-"""Names, IPv4 addresses, and names after numbers: data that need no quotes."""
+"""Record data that needs no quotes: a domain name, an IPv4 address, or a number and words, as in `10 mail.example.`"""
 
 MAX_CACHED_TEXT = 20
-"""Texts with fewer characters are cached, because they are often repeated."""
+"""Texts with fewer characters than this are cached, because they are often repeated."""
 
 _QUOTED = re.compile(r'"[ !#-&(-\[\]-~]*"')  # the ranges are ASCII from space to ~, without " ' and backslash
 """Printable ASCII in double quotes, without other quotes or backslashes. YAML encloses it in single quotes."""
 
 MAX_CACHED_FIELD = 2000
-"""Fields with fewer bytes are cached. Larger ones are rarely repeated."""
+"""Fields with fewer bytes than this are cached. Larger ones are rarely repeated."""
 
 
 @lru_cache(10_000)
 def _marshalled_field(marshalled: bytes) -> str:
-    """The lines of a field, indented except for the first."""
+    """The YAML lines of a marshalled pair of field name and value. All lines except the first are indented."""
     name, value = marshal.loads(marshalled)
     block = _as_block(_with_short_references({name: value}))
     return block.removeprefix("- ")
@@ -111,15 +113,15 @@ def _record_set(record_set: Json) -> str:
 
 
 def _as_block(fields: Json) -> str:
-    """Fields as an item of a list, each on its own line.
+    """The fields as one item of a YAML list, with each field on its own line.
 
-    PyYAML writes that style only if a field is a list, so the dummy field `end` is added and then cut off.
+    PyYAML writes that style only if a field holds a list, so the dummy field `end` is added and then cut off.
     """
     return to_yaml([{**fields, "end": [0]}]).removesuffix("  end: [0]\n")
 
 
 def _inline_value(value: Json) -> str:
-    """A value of a record set on one line; "" if that needs PyYAML."""
+    """A value of a record set as YAML on one line. Returns "" if the value is too complex, and needs PyYAML."""
     if value.__class__ is list:
         texts = list(map(_inline_value, value))
         return f"[{', '.join(texts)}]" if all(texts) else ""
@@ -134,14 +136,17 @@ def _inline_value(value: Json) -> str:
 
 @lru_cache(10_000)
 def _inline_text(value: str) -> str:
-    """A short text, such as a type, www or @; "" if PyYAML needs several lines, as for a number in quotes."""
+    """A short text as YAML, such as `AAAA`, `www` or `'@'`.
+
+    Returns "" if PyYAML does not write a list of this text on one line, as happens for a number in quotes.
+    """
     text = to_yaml([value])
     is_one_line = text.startswith("[") and text.count("\n") == 1
     return text[1:-2] if is_one_line else ""  # without the brackets and the line feed
 
 
 def body_to_yaml(body: Json) -> str:
-    """One document as YAML. Only zones with records take the fast path, which would shorten references."""
+    """One document as YAML. Only zones with records use the faster `_field`, because it shortens references."""
     if not any(body.get(name) for name in RECORD_FIELDS):
         return to_yaml(body)
     return "".join(_field(name, value).replace("\n  ", "\n") for name, value in body.items())
@@ -166,15 +171,17 @@ def _with_short_references(body: Json) -> Json:
 def _short_references(target_field: str, references: list[Json]) -> list[Json]:
     """References in their shortest form.
 
-    `serial` is left out if it equals the position in every reference. A reference that has only a target then becomes a
-    plain name.
+    If each reference's `serial` equals its position in the list, `serial` is left out. A reference that has no field
+    but its target becomes a plain name: `{pool: mobile}` becomes `mobile`.
     """
-    in_order = all(ref.get("serial", position) == position for position, ref in enumerate(references, start=1))
+    is_in_order = all(
+        reference.get("serial", position) == position for position, reference in enumerate(references, start=1)
+    )
     shortened = []
-    for ref in references:
-        target = ref[target_field]
-        fields = {target_field: target} | ref  # the target comes first
-        if in_order:
+    for reference in references:
+        target = reference[target_field]
+        fields = {target_field: target} | reference  # the target comes first
+        if is_in_order:
             fields.pop("serial", None)
         shortened.append(target if len(fields) == 1 else fields)
     return shortened

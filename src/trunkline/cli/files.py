@@ -30,11 +30,15 @@ MAX_NAMES = 5
 """The most ignored files that a warning names."""
 
 SOA_SEARCH_BYTES = 65_536
-"""Bytes of a file that are searched for an SOA record."""
+"""How many bytes at the start of a file are searched for an SOA record."""
 
-_RECORD = re.compile(r"^(\$(TTL|ORIGIN|INCLUDE|GENERATE)\s|[^#:{\n]*\s(IN|\d+)\s+[A-Z][A-Z0-9]*\s)", re.MULTILINE)
+_RECORD_OR_DIRECTIVE = re.compile(
+    r"^(\$(TTL|ORIGIN|INCLUDE|GENERATE)\s|[^#:{\n]*\s(IN|\d+)\s+[A-Z][A-Z0-9]*\s)", re.MULTILINE
+)
+"""The start of a line of a zone file, such as `$TTL 300`, `www IN A ` or `www 300 A `."""
 _SOA = re.compile(rb"^[^;\n]*\sSOA\s", re.MULTILINE | re.IGNORECASE)
-_SECTION = re.compile(rf"""^\s*[{{"']*({"|".join(SECTIONS)})["']?\s*:""", re.MULTILINE)
+_SECTION_START = re.compile(rf"""^\s*[{{"']*({"|".join(SECTIONS)})["']?\s*:""", re.MULTILINE)
+"""The start of a section of documents in YAML or JSON, such as `pools:` or `{"pools":`."""
 
 
 @gc_paused()
@@ -63,7 +67,7 @@ def read_paths(paths: Sequence[Path], origin: str | None = None) -> tuple[Parsed
 def regular_files(paths: Sequence[Path]) -> list[Path] | None:
     """The files that `read_paths` would read.
 
-    None if one of them cannot be read twice, such as standard input, or if there is a problem with a folder.
+    Returns None if a file cannot be read twice, such as standard input, or if a folder causes an error or a warning.
     """
     problems: list[Problem] = []
     files = list(dict.fromkeys(_files(paths, problems)))
@@ -74,14 +78,14 @@ def regular_files(paths: Sequence[Path]) -> list[Path] | None:
 
 
 def documents_of(parsed: Iterable[ParsedDocument]) -> list[Document]:
-    """The documents without their sources."""
+    """The plain documents, without the files and lines that they come from."""
     return [item.document for item in parsed]
 
 
 def located(problems: Iterable[Problem], parsed: Iterable[ParsedDocument]) -> list[Problem]:
-    """The problems with file and line instead of "kind key", for documents that were read from files."""
+    """Replaces the place of each problem, such as "pool mobile", with the file and line of that document."""
     problems = list(problems)
-    if not problems:  # the usual case: do not index what may be very many documents
+    if not problems:  # the usual case, which saves indexing a large number of documents
         return []
     by_title = {f"{item.document.kind} {item.document.key}": item for item in parsed}
     return [_locate(problem, by_title) for problem in problems]
@@ -93,6 +97,7 @@ def reading_warnings(parsed: Iterable[ParsedDocument]) -> list[Problem]:
 
 
 def _files(paths: Iterable[Path], problems: list[Problem]) -> Iterator[Path]:
+    """Yields the paths, with each folder replaced by its configuration files. An empty folder adds to `problems`."""
     for path in paths:
         if not (path == STDIN or path.exists()):
             raise typer.BadParameter(f"there is no file or folder {path}")
@@ -109,17 +114,17 @@ def _files(paths: Iterable[Path], problems: list[Problem]) -> Iterator[Path]:
 
 
 def _ignored_zone_files(paths: Iterable[Path]) -> Iterator[Problem]:
-    """A warning for each folder with zone files that are not read, because of their names."""
+    """Yields a warning for each folder that has zone files which are not read because they lack the suffix .zone."""
     for folder in filter(Path.is_dir, paths):
-        unread = (file for file in sorted(folder.rglob("*")) if file.suffix not in SUFFIXES and file.is_file())
-        names = (file.relative_to(folder) for file in unread)
-        ignored = [str(name) for name in names if not _is_hidden(name) and _has_soa(folder / name)]
-        if not ignored:
+        unread_files = (file for file in sorted(folder.rglob("*")) if file.suffix not in SUFFIXES and file.is_file())
+        relative_paths = (file.relative_to(folder) for file in unread_files)
+        ignored_names = [str(name) for name in relative_paths if not _is_hidden(name) and _has_soa(folder / name)]
+        if not ignored_names:
             continue
-        listed = ", ".join(ignored[:MAX_NAMES])
-        if len(ignored) > MAX_NAMES:
-            listed += f" … ({len(ignored)})"
-        reason = text(f"not read, because the name does not end in {ZONE_SUFFIX}: {listed}", "rename zone files")
+        name_list = ", ".join(ignored_names[:MAX_NAMES])
+        if len(ignored_names) > MAX_NAMES:
+            name_list += f" … ({len(ignored_names)})"
+        reason = text(f"not read, because the name does not end in {ZONE_SUFFIX}: {name_list}", "rename zone files")
         yield Problem(str(folder), "", reason)
 
 
@@ -128,7 +133,7 @@ def _is_hidden(path: Path) -> bool:
 
 
 def _has_soa(path: Path) -> bool:
-    """Whether the file begins like a zone file. Files for $INCLUDE have no SOA record."""
+    """Whether the start of the file has an SOA record. Zone files have one; files for $INCLUDE do not."""
     try:
         with path.open("rb") as file:
             return bool(_SOA.search(file.read(SOA_SEARCH_BYTES)))
@@ -139,8 +144,8 @@ def _has_soa(path: Path) -> bool:
 def _zone_files(files: Sequence[Path], named_paths: set[Path], origin: str | None) -> list[Path]:
     """The zone files among these files.
 
-    With `--origin` there must be exactly one, which can have any name. If no file ends in .zone, files without the
-    suffix of YAML or JSON are preferred.
+    With `--origin` there must be exactly one zone file, and it can have any name. If no file ends in .zone, it is
+    sought among `named_paths`, the arguments of the command. Files with the suffix of YAML or JSON come last.
     """
     zone_files = [path for path in files if path.suffix == ZONE_SUFFIX]
     if not origin:
@@ -156,7 +161,7 @@ def _zone_files(files: Sequence[Path], named_paths: set[Path], origin: str | Non
 def _read_yaml(files: Iterable[Path], problems: list[Problem]) -> tuple[ParsedDocument, ...]:
     texts = []
     warnings: list[Problem] = []
-    misnamed = []
+    misnamed_zone_files = []
     for path in files:
         decoded = _decode_file(path, problems)
         if decoded is None:
@@ -166,10 +171,10 @@ def _read_yaml(files: Iterable[Path], problems: list[Problem]) -> tuple[ParsedDo
         # JSON is YAML except for tabs between its tokens; its strings cannot contain tabs (RFC 8259, section 7).
         content = decoded.text.replace("\t", " ") if name.endswith(".json") else decoded.text
         if _looks_like_zone_file(content):
-            misnamed.append(name)
+            misnamed_zone_files.append(name)
         else:
             texts.append((name, content))
-    for name in misnamed:
+    for name in misnamed_zone_files:
         remedy = "name its zone: --origin example.com, or rename it to example.com.zone"
         problems.append(Problem(name, "", text("looks like a zone file, not like YAML", remedy)))
     from trunkline.cli.progress import SLOW_TEXT_LENGTH, progress_bar  # slow to import
@@ -201,11 +206,13 @@ def _decode_file(path: Path, problems: list[Problem], *, keep_bytes: bool = Fals
 
 def _looks_like_zone_file(text: str) -> bool:
     """Whether some line begins with a record or a directive, and no line begins with a section of documents."""
-    return not _SECTION.search(text) and bool(_RECORD.search(text))  # the first search ends early in large YAML files
+    return not _SECTION_START.search(text) and bool(
+        _RECORD_OR_DIRECTIVE.search(text)
+    )  # the first search ends early in large YAML files
 
 
 def _with_warnings(parsed: tuple[ParsedDocument, ...], warnings: Sequence[Problem]) -> tuple[ParsedDocument, ...]:
-    """Attaches warnings about files to the first document, because the file itself may have no document."""
+    """Adds warnings about files to the first document, because the files that they are about may have no documents."""
     if not parsed:
         return ()
     first = parsed[0]._replace(warnings=(*warnings, *parsed[0].warnings))
@@ -213,19 +220,22 @@ def _with_warnings(parsed: tuple[ParsedDocument, ...], warnings: Sequence[Proble
 
 
 def _duplicates(parsed: Iterable[ParsedDocument]) -> Iterator[Problem]:
-    """Documents that are in a zone file and in another file; `read_texts` has compared the YAML files already."""
-    first: dict[Key, ParsedDocument] = {}
+    """Yields a problem for each zone that is in a zone file and in another file.
+
+    Duplicates among YAML files do not get this far: `read_texts` has already refused them.
+    """
+    first_by_key: dict[Key, ParsedDocument] = {}
     for item in parsed:
         document = item.document
-        earlier = first.setdefault((document.kind, document.key), item)
+        earlier = first_by_key.setdefault((document.kind, document.key), item)
         if earlier is not item:
             yield duplicate(document, item.locate(()), earlier)
 
 
 def _zone_problems(parsed: Iterable[ParsedDocument]) -> Iterator[Problem]:
-    """Problems within each zone, to be reported together with problems of other files.
+    """Yields the problems within each zone, so that the user sees them together with the problems of other files.
 
-    If the files have no other problems, this is not called, and the node reports them.
+    This is called only if the files have other problems. Otherwise the node reports the problems of zones.
     """
     zones = (document for document in documents_of(parsed) if isinstance(document, Zone))
     for zone in zones:
@@ -237,6 +247,7 @@ def _locate(problem: Problem, by_title: Mapping[str, ParsedDocument]) -> Problem
     parsed = by_title.get(problem.place)
     if not parsed:
         return problem
-    path = tuple(int(step) if step.isdecimal() else step for step in problem.field.split(".") if step)
+    steps = [step for step in problem.field.split(".") if step]
+    path = tuple(int(step) if step.isdecimal() else step for step in steps)  # "pools.0" becomes ("pools", 0)
     field = ": ".join(part for part in (problem.place, problem.field) if part)
     return Problem(parsed.locate(path), field, problem.reason)

@@ -21,22 +21,26 @@ Sections = dict[str, list[Json]]
 """The JSON of objects by section, as in a file or a request."""
 
 SENT_AS_WRITTEN = ("addresses", "pools", "access_domains")
-"""The sections in which a field with its default value means the same as a missing field."""
+"""The sections that are sent without validation. In their objects, a field that has its default value means the same
+as a missing field, so validation would not change what the request does."""
 
 MIN_OBJECTS = 1000
 """Fewer objects than this are validated before they are sent, because that takes little time."""
 
 
 def unvalidated_sections(client: Client, paths: Sequence[Path]) -> Sections | None:
-    """The sections of a request with all objects in these files; None if the files need `read_paths`."""
+    """The sections of a request with all objects in these files.
+
+    Returns None if the caller must use `read_paths` instead: the files are small, or have problems or warnings.
+    """
     files = regular_files(paths) or []
     json_files = [path for path in files if path.suffix == ".json"]
     other_files = [path for path in files if path.suffix != ".json"]
     sections = _read_files(json_files)
     if sections is None:
         return None
-    as_written = {name: sections.pop(name) for name in SENT_AS_WRITTEN if name in sections}
-    if count_objects(as_written) < MIN_OBJECTS:
+    raw_sections = {name: sections.pop(name) for name in SENT_AS_WRITTEN if name in sections}
+    if count_objects(raw_sections) < MIN_OBJECTS:
         return None
     try:
         parsed = (*read_data(sections), *read_paths(other_files))
@@ -45,8 +49,8 @@ def unvalidated_sections(client: Client, paths: Sequence[Path]) -> Sections | No
         return None
     if any(item.warnings for item in parsed):
         return None
-    validated = sections_of(documents)
-    sections = {name: validated.get(name, []) + as_written.get(name, []) for name in SECTIONS}
+    validated_sections = sections_of(documents)
+    sections = {name: validated_sections.get(name, []) + raw_sections.get(name, []) for name in SECTIONS}
     return {name: objects for name, objects in sections.items() if objects}
 
 

@@ -1,4 +1,4 @@
-"""Finds the document that a user names, by kind and key or by its name alone, and completes both in the shell."""
+"""Finds the document that a user names, by kind and key or by name alone. Completes kinds and names in the shell."""
 
 from __future__ import annotations
 
@@ -36,22 +36,24 @@ _SPELLINGS = {
     "custom_line": "line",
     "custom_lines": "line",
 }
+"""The kind for each word that users may type, such as `pool`, `pools` or `domain`."""
 
 _LIKE_ENDPOINT = re.compile("[.:]")
-"""Every endpoint contains a dot or a colon, and few names of addresses do."""
+"""Matches text that may be an endpoint, and not the name of an address. Every endpoint contains a dot or a colon."""
 
 _ANY_THAT_CAN_BE_DISABLED = "access_domain, pool or address"
 _KINDS = "|".join([_ANY_THAT_CAN_BE_DISABLED, *SECTION_OF]).replace("_", "[_ ]")
 _NOT_FOUND = re.compile(rf"there is no (?P<kinds>object|{_KINDS}) (?P<name>[^,;:]+)(, and never was)?")
+"""The message of a NotFound error, such as "there is no pool mobile"."""
 
 
 def is_kind(text: str) -> bool:
-    """Whether the text means a kind."""
+    """Whether the text is a spelling of a kind, such as `pools`."""
     return _spelling(text) in _SPELLINGS
 
 
 def read_kind(text: str) -> str:
-    """The kind that `pool`, `pools`, `access-domain` or `domain` means; otherwise a usage error."""
+    """The kind that a word such as `pool`, `pools`, `access-domain` or `domain` means, or else a usage error."""
     spelling = _spelling(text)
     if spelling in _SPELLINGS:
         return _SPELLINGS[spelling]
@@ -61,9 +63,9 @@ def read_kind(text: str) -> str:
 
 
 def similar_kind(text: str) -> str | None:
-    """The kind that may be meant by a misspelled one."""
-    close = get_close_matches(_spelling(text), _SPELLINGS, n=1, cutoff=0.75)
-    return _SPELLINGS[close[0]] if close else None
+    """The kind that is most similar to a misspelled word; None if no kind is similar."""
+    close_matches = get_close_matches(_spelling(text), _SPELLINGS, n=1, cutoff=0.75)
+    return _SPELLINGS[close_matches[0]] if close_matches else None
 
 
 def _spelling(text: str) -> str:
@@ -73,7 +75,8 @@ def _spelling(text: str) -> str:
 def full_key(client: Client, kind: str, key: str) -> str:
     """The normal form of a key. Raises NotFound, or a usage error if several documents match.
 
-    Domain names are normalized, and an access domain gets its type. An address can be given by its endpoint.
+    Domain names are normalized, and an access domain gets its type: `WWW.example.com` becomes `www.example.com/A`.
+    The endpoint of an address becomes the name of that address.
     """
     if kind == "address" and _LIKE_ENDPOINT.search(key):
         return next(_existing_keys(client, kind, key), key)
@@ -86,13 +89,13 @@ def full_key(client: Client, kind: str, key: str) -> str:
 
 def _access_domain_key(client: Client, key: str) -> str:
     name, slash, type_ = key.rpartition("/")
-    is_type = type_.upper() in ANSWERS_WITH  # domain names can contain a slash too (RFC 2317)
-    if is_type:
+    ends_with_type = type_.upper() in ANSWERS_WITH  # domain names can contain a slash too (RFC 2317)
+    if ends_with_type:
         with suppress(ValueError):
             key = f"{normalize_name(name)}{slash}{type_.upper()}"
     else:
         key = _normalized(key)
-    if is_type and slash:
+    if ends_with_type and slash:
         return key
     matches = list(_existing_keys(client, "access_domain", key))
     if not matches:
@@ -127,17 +130,19 @@ def with_suggestion(client: Client, error: NotFound) -> NotFound:
     if not match:
         return error
     name = match["name"]
-    mentioned = [kind.replace(" ", "_") for kind in re.split(", | or ", match["kinds"])]
-    kinds = NAMED_KINDS if mentioned == ["object"] else mentioned
+    mentioned_kinds = [kind.replace(" ", "_") for kind in re.split(", | or ", match["kinds"])]
+    kinds = NAMED_KINDS if mentioned_kinds == ["object"] else mentioned_kinds
     pages = {kind: client.json("GET", f"/v1/{SECTION_OF[kind]}", {"limit": PAGE}) for kind in kinds}
     keys = [key_of(kind, body) for kind, page in pages.items() for body in page]
     has_type = "/" in name
-    by_name = {key if has_type else key.partition("/")[0]: key for key in keys}
-    similar = get_close_matches(name, by_name, n=1)
-    return NotFound(f"{error}: did you mean {by_name[similar[0]]}?") if similar else error
+    # If the user left out the type of an access domain, the keys are compared without their types too.
+    key_by_name = {key if has_type else key.partition("/")[0]: key for key in keys}
+    similar_names = get_close_matches(name, key_by_name, n=1)
+    return NotFound(f"{error}: did you mean {key_by_name[similar_names[0]]}?") if similar_names else error
 
 
 def _existing_keys(client: Client, kind: str, key: str) -> Iterator[str]:
+    """Yields the keys of the node's documents that `key` may mean. Without a type, it may mean an A and an AAAA."""
     lacks_type = kind == "access_domain" and "/" not in key
     candidates = [f"{key}/{type_}" for type_ in ANSWERS_WITH] if lacks_type else [key]
     for candidate in candidates:
@@ -148,6 +153,7 @@ def _existing_keys(client: Client, kind: str, key: str) -> Iterator[str]:
 
 
 def key_of(kind: str, body: dict[str, str]) -> str:
+    """The key of a document in JSON: its name, and for an access domain also its type."""
     return f"{body['name']}/{body['type']}" if kind == "access_domain" else body["name"]
 
 
@@ -158,10 +164,11 @@ MAX_COMPLETIONS = 100
 """The most names of each kind that are offered."""
 
 Complete = Callable[[typer.Context, str], list[str]]
+"""A completion function for Typer: it gets the incomplete word, and returns the words to offer."""
 
 
 def names_of(*kinds: str) -> Complete:
-    """Completes names of documents of these kinds."""
+    """A function that completes the names of documents of these kinds."""
 
     def complete(context: typer.Context, incomplete: str) -> list[str]:  # Typer reads these annotations
         return _complete_names(context, kinds, incomplete)
@@ -190,16 +197,16 @@ def kinds_only(incomplete: str) -> list[str]:
 
 
 def name_after_kind(context: typer.Context, incomplete: str) -> list[str]:
-    """Completes a name of the kind that is in the parameter `kind`."""
+    """Completes a name. The kind is taken from the command's parameter `kind`, which the user has already typed."""
     kind = str(context.params.get("kind") or "")
     return _complete_names(context, [read_kind(kind)], incomplete) if is_kind(kind) else []
 
 
 def enable_arguments(context: typer.Context, incomplete: str) -> list[str]:
-    """Completes what can be enabled and disabled, as [KIND] NAME in the parameter `document`."""
-    typed = context.params.get("document") or []
-    if typed:
-        kind = typed[0]
+    """Completes the arguments `[KIND] NAME` of enable and disable. Their parameter is called `document`."""
+    typed_words = context.params.get("document") or []
+    if typed_words:
+        kind = typed_words[0]
         return _complete_names(context, [read_kind(kind)], incomplete) if is_kind(kind) else []
     kinds = [kind for kind in CAN_BE_DISABLED if kind.startswith(incomplete)]
     return kinds + _complete_names(context, CAN_BE_DISABLED, incomplete)

@@ -19,7 +19,8 @@ def read_limited(path: Path) -> bytes:
     with source as file:
         data = file.read(MAX_BODY + 1)
     if len(data) > MAX_BODY:
-        raise DocumentError([Problem(name_of(path), "", Reason("file_too_large", limit=MAX_BODY >> 20))])
+        reason = Reason("file_too_large", limit=MAX_BODY // 2**20)  # in MiB
+        raise DocumentError([Problem(name_of(path), "", reason)])
     return data
 
 

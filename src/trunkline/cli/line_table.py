@@ -34,7 +34,7 @@ from trunkline.results.line_table import (
 ROOT_LINE = "default"
 
 CUSTOM = "custom"
-"""The category of lines that are documents."""
+"""The category of the lines that users define as documents."""
 
 
 def show_address(session: Session, address: Annotated[str, typer.Argument(help="IP address of a client.")]) -> None:
@@ -89,7 +89,7 @@ def layers(session: Session) -> None:
 
 
 def _in_file(source: str, file: Path | None) -> str:
-    """The source of a problem with the name of the file. The node calls it "body", the body of the request."""
+    """Puts the file's name into the source of a problem. The node calls the file "body", as in "body:12"."""
     if file and source.startswith("body"):
         return str(file) + source.removeprefix("body")
     return source
@@ -120,19 +120,22 @@ def _render_address(result: ClientLines) -> Output:
     yield rows
 
 
-def _layer_values(layer: LayerValue, known: Mapping[str, str]) -> Text:
-    """The values of a layer. A value that a higher layer replaces or repeats is dim, and marked."""
+def _layer_values(layer: LayerValue, final_values: Mapping[str, str]) -> Text:
+    """The values of a layer. A value that a higher layer replaces or repeats is dim, and marked.
+
+    `final_values` has the value of each field after all layers are combined.
+    """
     if not layer.says:
         return Text("no carrier, whatever lower layers have")
     texts = []
     for field, value in layer.says.items():
-        shown = "none" if value == "-" else value
-        if field in layer.holds:
-            texts.append(Text(f"{field} {shown}"))
-        elif value == known.get(field):
-            texts.append(Text(f"{field} {shown} (too)", "dim"))
+        value_text = "none" if value == "-" else value
+        if field in layer.holds:  # this layer decides the field
+            texts.append(Text(f"{field} {value_text}"))
+        elif value == final_values.get(field):
+            texts.append(Text(f"{field} {value_text} (too)", "dim"))
         else:
-            texts.append(Text(f"{field} {shown} (overruled)", "dim"))
+            texts.append(Text(f"{field} {value_text} (overruled)", "dim"))
     return Text(", ").join(texts)
 
 
@@ -145,9 +148,10 @@ def _render_coverage(result: TableCoverage, line: str | None) -> Output:
     yield from more(len(lines) - MAX_ROWS, "lines; --json has all of them")
     if not line:
         yield Text(f"{count(len(result.lines) - len(lines), 'line')} below these: name a line to see them", "dim")
-    v4 = 100 * result.unknown_v4 / result.v4
-    v6 = 100 * result.unknown_v6 / result.v6
-    yield Text(f"unknown: {v4:.2f} % of the public IPv4 addresses, {v6:.2f} % of IPv6, most of it unallocated")
+    unknown_v4_percent = 100 * result.unknown_v4 / result.v4
+    unknown_v6_percent = 100 * result.unknown_v6 / result.v6
+    v4_share = f"{unknown_v4_percent:.2f} % of the public IPv4 addresses"
+    yield Text(f"unknown: {v4_share}, {unknown_v6_percent:.2f} % of IPv6, most of it unallocated")
 
 
 def _render_test(results: Sequence[TestedResolver]) -> Output:
@@ -204,14 +208,17 @@ def tree(
 
 
 def _find_code(rows: Sequence[CatalogueLine], text: str) -> str:
-    """The code of a line by its code, alias or name; raises NotFound with the most similar line."""
-    codes = {name.casefold(): row.code for row in rows for name in (*row.aliases, *_names(row), row.code)}
+    """The code of the line that has `text` as its code, alias or name.
+
+    Raises NotFound, with a suggestion of the most similar line.
+    """
+    code_by_name = {name.casefold(): row.code for row in rows for name in (*row.aliases, *_names(row), row.code)}
     name = text.strip().casefold()
-    code = codes.get(name) or code_of_line(text)
-    if code in codes.values():
+    code = code_by_name.get(name) or code_of_line(text)
+    if code in code_by_name.values():
         return code
-    close = get_close_matches(name, codes, n=1)
-    suggestion = f"did you mean {codes[close[0]]}? " if close else ""
+    similar_names = get_close_matches(name, code_by_name, n=1)
+    suggestion = f"did you mean {code_by_name[similar_names[0]]}? " if similar_names else ""
     raise NotFound(f"there is no line {code}; {suggestion}`trunkline lines tree` lists all lines")
 
 
@@ -268,12 +275,12 @@ def _label(line: CatalogueLine) -> Text:
 
 
 def _names(line: CatalogueLine) -> list[str]:
-    """The English and the Chinese name; a custom line has one title, or only its code."""
+    """The English and the Chinese name of a line, without duplicates and without a name that only repeats the code."""
     return [name for name in dict.fromkeys([line.name, line.zh]) if name != line.code]
 
 
 commands = create_group(
     "Show lines, which are sets of client networks, such as a carrier's; change the line table.",
     {"tree": tree, "show": show_address, "coverage": coverage, "test": check_resolvers, "layers": layers, **JOBS},
-    {"compose": "rebuild", "agreement": "compare"},
+    old_names={"compose": "rebuild", "agreement": "compare"},
 )

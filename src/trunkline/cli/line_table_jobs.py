@@ -30,7 +30,7 @@ AS_NUMBERS_URL = "https://iptoasn.com/data/ip2asn-combined.tsv.gz"
 
 
 PROVINCES_URL = "https://download.db-ip.com/free/dbip-city-lite-{:%Y-%m}.mmdb.gz"
-"""The city of each network, new each month (CC BY 4.0)."""
+"""Data on the city of each network (CC BY 4.0). A new file appears each month; the URL is formatted with a date."""
 
 
 class Embedded(StrEnum):
@@ -49,11 +49,12 @@ class Version(StrEnum):
     PREVIOUS = "previous"
 
 
-FIELDS = {
+FIELDS_BY_LAYER = {
     Embedded.ASN: ["carrier", "province", "cloud"],
     Embedded.COUNTRY: ["country"],
     Embedded.PROVINCE: ["province"],
 }
+"""The fields that each built-in layer takes from a file."""
 
 File = Annotated[Path, typer.Argument(exists=True, dir_okay=False, help="The file.")]
 Format = Annotated[
@@ -106,11 +107,11 @@ def update(
 
     For example: trunkline lines update --from-file ip2asn-combined.tsv.gz
     """
-    defaults = {Embedded.ASN: AS_NUMBERS_URL, Embedded.PROVINCE: PROVINCES_URL.format(date.today())}
-    url = from_url or defaults.get(layer, "")
+    default_urls = {Embedded.ASN: AS_NUMBERS_URL, Embedded.PROVINCE: PROVINCES_URL.format(date.today())}
+    url = from_url or default_urls.get(layer, "")
     if not from_file and not url:
         raise typer.BadParameter(f"--what {layer} needs --from-file or --from-url")
-    query = {"name": layer.value, "only": FIELDS[layer], **_change_options(dry_run, force, reason)}
+    query = {"name": layer.value, "only": FIELDS_BY_LAYER[layer], **_change_options(dry_run, force, reason)}
     with TemporaryDirectory() as folder:
         with progress_bar() as progress:
             file = from_file or download(url, Path(folder), progress)
@@ -172,7 +173,10 @@ def compare(session: Session, file: File, format_: Format = "", line: Line = "")
 
 
 def _unpacked(file: Path, folder: Path) -> Path:
-    """Unpacks a compressed MaxMind database into the folder. Other files are not changed: nodes unpack text files."""
+    """Unpacks a compressed MaxMind database into the folder, and returns the new path.
+
+    The path of any other file is returned as it is, because nodes unpack compressed text files themselves.
+    """
     if file.suffixes[-2:] != [".mmdb", ".gz"]:
         return file
     unpacked = folder / file.stem
@@ -182,7 +186,7 @@ def _unpacked(file: Path, folder: Path) -> Path:
 
 
 def _change_options(dry_run: bool, force: bool, reason: str) -> dict[str, Json]:
-    """The options of all changes, by their names in the API."""
+    """The query parameters that every change of the line table has."""
     return {"plan": dry_run, "anyway": force, "why": reason}
 
 
@@ -222,11 +226,11 @@ def download(url: str, folder: Path, progress: line_table.Progress) -> Path:
 
 
 MAX_DIFFERENCES = 5
-"""Differences between a file and the table that are printed for each field and address family."""
+"""The most differences between a file and the table that are printed for each field and address family."""
 
 
 def _render_job(result: JobStatus) -> Output:
-    """Problems and notices, then the changes, then whether they are in effect."""
+    """The result of a job: problems and notices, then the changes, then whether the changes are in effect."""
     for problem in result.faults:
         yield Text(f"safety check: {problem}", "red")
     for notice in result.notices:
@@ -248,7 +252,7 @@ def _file_summary(result: JobStatus) -> Text:
 
 
 def _render_impact(changes: TableImpact | None) -> Output:
-    """Networks that change lines, and access domains with other answers."""
+    """The networks that move to other lines, and the access domains whose answers change as a result."""
     if not (changes and changes.lines):
         yield Text("no network changes its line")
         return
@@ -272,7 +276,7 @@ def _render_comparison(result: JobStatus) -> Output:
     rows = table("field", "family", "equal", "different", "only in the file", "equal, where both have a value")
     for row in fields:
         in_both = row.alike + row.otherwise
-        if not in_both and not row.silent:
+        if not in_both and not row.silent:  # `silent` counts the addresses that have a value only in the file
             continue
         share = f"{100 * row.alike / in_both:.2f} %" if in_both else ""
         rows.add_row(row.field, f"IPv{row.family}", f"{row.alike:,}", f"{row.otherwise:,}", f"{row.silent:,}", share)

@@ -29,13 +29,13 @@ Key = Annotated[str | None, typer.Option("--key", help="Only about the object wi
 Limit = Annotated[int, typer.Option("--limit", "-n", min=1, max=1000, help="Number of entries.")]
 
 PAGE = 1000
-"""Log entries in one request."""
+"""The number of log entries that one request fetches."""
 
 MAX_ENTRIES = 10_000
-"""The most log entries that are read to form groups."""
+"""The most log entries that are read in order to group access domains whose answers changed alike."""
 
 MAX_CHANGES = 3
-"""Changes of one write that are printed. `history KIND KEY` prints all changes of a document."""
+"""The most changes that are printed for one write. `history KIND KEY` prints all changes of a document."""
 
 
 def history(
@@ -61,8 +61,8 @@ def history(
         kind = read_kind(kind)
     if kind is not None and key is not None:
         key = key_in_history(session.client, kind, key)
-    changes = None if session.as_json else MAX_CHANGES
-    writes = session.client.history(kind, key, limit=limit, before=before, changes=changes, **filters)
+    max_changes = None if session.as_json else MAX_CHANGES
+    writes = session.client.history(kind, key, limit=limit, before=before, changes=max_changes, **filters)
     session.print(writes, _render_writes(writes, with_values=key is not None))
 
 
@@ -70,7 +70,7 @@ def key_in_history(client: Client, kind: str, key: str) -> str:
     """The full key of a document that exists, or existed; raises NotFound if there never was one."""
     try:
         keys = [full_key(client, kind, key)]
-    except NotFound:
+    except NotFound:  # a deleted access domain, whose type is unknown
         keys = [f"{key}/{type_}" for type_ in ANSWERS_WITH]
     for candidate in keys:
         if client.history(kind, candidate, limit=1, changes=1):
@@ -107,8 +107,8 @@ def _action_of(change: RecordedChange) -> str:
 
 
 def _fields(before: Mapping[str, object], after: Mapping[str, object]) -> str:
-    """The names of the changed fields. Fields with their default value are missing in a body."""
-    changed = sorted(name for name in {**before, **after} if before.get(name) != after.get(name))
+    """The names of the fields that differ between two bodies. A body omits fields that have their default value."""
+    changed = sorted(name for name in before.keys() | after.keys() if before.get(name) != after.get(name))
     # If `enabled` changed and is missing now, it has its default, which is the opposite of its former value.
     is_enabled = after.get("enabled", not before.get("enabled"))
     if not is_enabled:
@@ -167,9 +167,9 @@ def _answer(endpoints: Sequence[str]) -> Text:
 
 
 def log_command(
-    name: str, shape: type[Entry], about: str, render: Callable[[Sequence[Entry]], output.Output]
+    name: str, entry_type: type[Entry], about: str, render: Callable[[Sequence[Entry]], output.Output]
 ) -> Command:
-    """The command `trunkline log NAME`, for the log with entries of that type."""
+    """Creates the command `trunkline log NAME`, which fetches entries of `entry_type` and prints them with `render`."""
 
     def command(
         session: Session,
@@ -179,7 +179,7 @@ def log_command(
         key: Key = None,
         limit: Limit = 40,
     ) -> None:
-        entries = session.client.log(shape, limit=limit, contains=contains, key=key, **read_period(since, until))
+        entries = session.client.log(entry_type, limit=limit, contains=contains, key=key, **read_period(since, until))
         session.print(entries, render(entries))
 
     command.__doc__ = f"{about}, newest first.\n\nFor example: trunkline log {name} --since 2h --contains telecom"
@@ -232,5 +232,5 @@ _LOGS = {
 commands = create_group(
     "Show logged events, newest first.",
     _LOGS,
-    {"switches": "answers", "standings": "health", "deliveries": "notifications"},
+    old_names={"switches": "answers", "standings": "health", "deliveries": "notifications"},
 )

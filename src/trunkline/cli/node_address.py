@@ -1,7 +1,7 @@
 """Which node a command uses, and which token it may send there.
 
-A running node keeps the file `url` in its state folder locked. The file of a killed node is not locked, so no command
-and no token is sent to another program that now listens at that URL.
+A running node writes its URL to the file `url` in its state folder, and keeps that file locked. If the node is killed,
+the lock is gone and the file is ignored. So no token is sent to another program that later listens at that URL.
 
 Tokens can be read from files, so that they appear neither in the list of processes nor in the shell's history.
 """
@@ -32,7 +32,8 @@ URL_ORIGINS = {
     "COMMANDLINE": "the URL is from --url: correct it, or leave it out",
     "ENVIRONMENT": "the URL is from the variable TRUNKLINE_URL: correct it, or unset it",
 }
-"""Hints for a URL that the user gave, by Typer's name for the source of an option. All other sources are defaults."""
+"""What an error says about a URL that the user gave. The keys are Typer's names for where an option's value comes from.
+With any other source, the URL is a default."""
 
 
 RETRY_DELAY = 1.0
@@ -47,16 +48,15 @@ POLL_INTERVAL = 0.05
 
 @dataclass(frozen=True, slots=True)
 class NodeAddress:
-    """The URL of a node. `origin` says where the URL comes from, and what to do if it is wrong.
-
-    `is_given` means that the user gave the URL, and is responsible for what listens at it. `is_from_folder` means that
-    the URL belongs to the node that runs with the state folder.
-    """
+    """The URL of a node, and where that URL comes from."""
 
     url: str
     origin: str
+    """A text for error messages: where the URL comes from, and what to do if it is wrong."""
     is_given: bool = False
+    """Whether the user gave the URL, and is therefore responsible for what listens at it."""
     is_from_folder: bool = False
+    """Whether the URL belongs to the node that runs with the state folder."""
 
 
 def find_node(context: typer.Context, url: str, state: Path) -> NodeAddress:
@@ -86,46 +86,47 @@ def read_url(text: str, option: str = "--url") -> str:
         if parts.scheme in ("http", "https") and parts.hostname:
             return text
     text = shown_url(text)
-    rest = text.rpartition("://")[2]
-    raise typer.BadParameter(f"{text!r} is not a URL: write http://{rest or '127.0.0.1:8300'}", param_hint=option)
+    address = text.rpartition("://")[2] or "127.0.0.1:8300"
+    raise typer.BadParameter(f"{text!r} is not a URL: write http://{address}", param_hint=option)
 
 
 def token_for(node: NodeAddress, token: str | None, state: Path) -> str | None:
-    """The given token, or else the one in the state folder; None if there is none.
+    """The token to send: `token` if the user gave one, or else the token in the state folder, or else None.
 
-    The folder's token is sent only to the node of that folder, or to one on this machine that the user named. Raises
-    Unreachable if there is no such node.
+    The folder's token is sent only to the node of that folder, or to a node on this machine whose URL the user gave.
+    Raises Unreachable if the folder has a token, but no node runs with it and the user gave no URL.
     """
     if token or (node.is_given and not is_local(node.url)):
         return token
-    saved = _saved_token(state)
-    if saved and not (node.is_given or node.is_from_folder):
+    saved_token = _saved_token(state)
+    if saved_token and not (node.is_given or node.is_from_folder):
         raise Unreachable(
             f"no node runs with the state folder {state}: "
             f"start it with `trunkline serve --state {shell_word(str(state))}`, "
             f"or give its URL, such as --url {shown_url(node.url)}"
         )
-    return saved
+    return saved_token
 
 
 def wait_for_node(
     context: typer.Context, url: str, token: str | None, state: Path, warn: Callable[[str], object]
 ) -> tuple[NodeAddress, str | None]:
-    """The node and its token, for a process that may be started before its node."""
-    waiting = False
+    """Waits until a node can be found, and returns it with its token. A process may start before its node does."""
+    has_warned = False
     while True:
         node = find_node(context, url, state)
         try:
             return node, token_for(node, token, state)
         except Unreachable as error:
-            if not waiting:
+            if not has_warned:
                 warn(f"{error}; waiting for it ...")
-            waiting = True
+            has_warned = True
             time.sleep(RETRY_DELAY)
 
 
 def read_other_nodes(urls: Sequence[str], token: str | None) -> tuple[str, ...]:
-    """The URLs of further nodes. The token of the state folder is only for nodes on this machine."""
+    """Checks and returns the URLs of --other-node. A node on another machine needs an explicit token, because the token
+    of the state folder is sent only to nodes on this machine."""
     node_urls = tuple(read_url(url, "--other-node") for url in urls)
     if not token and not all(map(is_local, node_urls)):
         raise typer.BadParameter(
@@ -172,13 +173,13 @@ def _read_token(state: Path) -> str | None:
 
 
 def read_token_file(path: str | Path) -> str:
-    """The token in that file, which contains nothing else; a usage error if it cannot be used."""
+    """Reads a file that contains only a token. Raises a usage error if the file is unreadable or has other content."""
     try:
         token = Path(path).read_text("ascii").strip()
     except UnicodeDecodeError:
         raise typer.BadParameter(f"{path} contains characters that are not valid in a token") from None
     except OSError as error:
-        if "/" not in str(path) and "." not in str(path):  # perhaps the token itself
+        if "/" not in str(path) and "." not in str(path):  # it may be the token itself, which must not be printed
             raise typer.BadParameter("there is no such file: give its path, not the token") from None
         raise typer.BadParameter(f"{path} cannot be read: {error.strerror}") from None
     if not token:

@@ -44,7 +44,7 @@ class NodeClient(Client):
     def __init__(self, node: NodeAddress, token: str | None, *, timeout: float, keeps_json: bool = False) -> None:
         super().__init__(node.url, token, timeout=timeout, direct=node.is_from_folder, keeps_json=keeps_json)
         self._timeout = timeout
-        self._noticed = False
+        self._has_printed_notice = False
 
     def json_of(self, result: Any) -> Json:
         """A result as the node sent it, including fields that this release does not know."""
@@ -77,9 +77,9 @@ class NodeClient(Client):
             time.sleep(POLL_INTERVAL)
 
     def _request_with_notice(self, method: str, path: str, **options: Any) -> httpx.Response:
-        if self._noticed or path == LONG_POLL_PATH:
+        if self._has_printed_notice or path == LONG_POLL_PATH:
             return super().request(method, path, **options)
-        timer = threading.Timer(NOTICE_AFTER, self._notice)
+        timer = threading.Timer(NOTICE_AFTER, self._print_notice)
         timer.daemon = True
         timer.start()
         try:
@@ -98,9 +98,9 @@ class NodeClient(Client):
             remedy = "Try again later, or see its log"
         return NodeTooSlow(f"{cause}: the node is busy or hangs. {remedy}")
 
-    def _notice(self) -> None:
-        """Says what the command waits for. On a terminal, an empty line separates this from the output."""
-        self._noticed = True
+    def _print_notice(self) -> None:
+        """Prints what the command waits for. On a terminal, an empty line separates the notice from the output."""
+        self._has_printed_notice = True
         print_error(f"waiting for {self.url} ...")
         if sys.stdout.isatty() and sys.stderr.isatty():
             print(file=sys.stderr)
@@ -108,7 +108,7 @@ class NodeClient(Client):
 
 @contextmanager
 def with_origin(node: NodeAddress) -> Iterator[None]:
-    """Adds to connection errors in this block where the URL comes from, and what to do."""
+    """Extends the message of a connection error in this block: where the URL comes from, and how to correct it."""
     try:
         yield
     except NodeTooSlow:

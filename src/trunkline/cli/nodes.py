@@ -14,7 +14,7 @@ from trunkline.cli.session import Session, create_group
 from trunkline.results.nodes import Member, Promoted, RolloutState
 
 NAMES = ("node", "nodes")
-"""The words with which `trunkline show` lists nodes instead of a kind of documents."""
+"""The arguments that make `trunkline show` list nodes, as in `trunkline show nodes`."""
 
 
 def show_nodes(session: Session) -> None:
@@ -70,25 +70,25 @@ def _render_promoted(promoted: Promoted) -> Output:
 
 def _render(nodes: Sequence[Member]) -> Output:
     rows = table("node", "role", "state", "revision", "answers", "version", "last contact")
-    newest = max(node.published for node in nodes)
-    digests = {node.digest for node in nodes if node.published == newest and node.digest}
+    newest_revision = max(node.published for node in nodes)
+    digests = {node.digest for node in nodes if node.published == newest_revision and node.digest}
     for node in nodes:
         last_contact = format_time(node.heard) if node.heard else ""
-        state = _state(node, newest, same_answers=len(digests) < 2)
+        state = _state(node, newest_revision, same_answers=len(digests) < 2)
         rows.add_row(node.name, node.role, state, str(node.published), node.digest, node.version, last_contact)
     yield rows
     yield from map(Text, reasons_of(nodes))
 
 
-def _state(node: Member, newest: int, *, same_answers: bool) -> Text:
+def _state(node: Member, newest_revision: int, *, same_answers: bool) -> Text:
     if not node.reachable:
         return Text("unreachable", "red")
     if node.heard is None:
         return Text("no status yet", "yellow")
     if node.rollout is RolloutState.HELD:
         return Text("held back", "red")
-    if node.published < newest:
-        return Text(f"{newest - node.published} revisions behind", "yellow")
+    if node.published < newest_revision:
+        return Text(f"{newest_revision - node.published} revisions behind", "yellow")
     return Text("up", "green") if same_answers else Text("answers differ", "red")
 
 

@@ -110,7 +110,9 @@ def sent_text(sent: bool) -> Text:
 
 
 def is_requested(command: str, names: tuple[str, ...], action: str | None, reason: str) -> bool:
-    """Whether the user gave the command's action. The first of `names` is its name, the others are synonyms.
+    """Whether the user asked for the command's action, such as `release` in `trunkline brake release`.
+
+    `names` has the action's name, followed by its synonyms.
 
     Raises a usage error for another action, and for a reason without an action.
     """

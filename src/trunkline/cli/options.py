@@ -51,7 +51,7 @@ Until = Annotated[str | None, typer.Option("--until", help=f"Only up to this tim
 
 
 def read_duration(text: str) -> float:
-    """Seconds of 90d, 12h, 30m or 45s; a usage error for anything else."""
+    """The seconds in a duration such as 90d, 12h, 30m or 45s. Raises a usage error for any other text."""
     match = re.fullmatch(r"(?P<number>\d{1,9})(?P<unit>[smhd])", text)
     if not match or int(match["number"]) == 0:
         raise typer.BadParameter(f"{text!r} is not a duration: write {DURATION_EXAMPLES}")
@@ -59,9 +59,10 @@ def read_duration(text: str) -> float:
 
 
 def read_time(text: str, now: float) -> float:
-    """A time in the past, in seconds since the epoch: a time of day, `5m ago`, or ISO 8601. Otherwise a usage error.
+    """Reads a time in the past: a time of day, `5m ago`, or ISO 8601. Returns seconds since the epoch.
 
-    Without a time zone it is local time. A time of day that is still to come today means yesterday's.
+    A time without a time zone is local time. A time of day that is still to come today means that time yesterday.
+    Raises a usage error for any other text.
     """
     text = text.strip()
     if match := re.fullmatch(r"(\d{1,9}[smhd])(?: ago)?", text):
@@ -75,13 +76,17 @@ def read_time(text: str, now: float) -> float:
 
 
 def read_later_time(text: str, now: float) -> float:
-    """A time in the future: a time of day, a duration from now, or ISO 8601. Otherwise a usage error."""
+    """Reads a time in the future: a time of day, a duration from now, or ISO 8601. Returns seconds since the epoch.
+
+    Raises a usage error for any other text, and for a time that has passed.
+    """
     text = text.strip()
     try:
         if re.fullmatch(r"\d{1,9}[smhd]", text):
             moment = datetime.fromtimestamp(now + read_duration(text))
         elif re.fullmatch(r"\d{1,2}:\d{2}(:\d{2})?", text):
-            moment = _time_of_day(text, datetime.fromtimestamp(now)) + timedelta(days=1)
+            last_occurrence = _time_of_day(text, datetime.fromtimestamp(now))
+            moment = last_occurrence + timedelta(days=1)
         else:
             moment = datetime.fromisoformat(text)
         if moment.timestamp() > now:

@@ -41,6 +41,7 @@ STYLES = {
     "disabled": "dim",
     "idle": "dim",
 }
+"""The colour of each word that names a state."""
 
 HEALTH = {
     "ok": "up",
@@ -58,7 +59,7 @@ MAX_ROWS = 40
 
 @dataclass(frozen=True)
 class Escaped:
-    """Something to print, with all of its texts escaped."""
+    """Wraps something to print, and replaces the control characters in all of its texts."""
 
     content: RenderableType
 
@@ -73,7 +74,7 @@ def state_text(state: str) -> Text:
 
 
 def availability_text(*, enabled: bool, available: bool, otherwise: str = "unavailable") -> Text:
-    """The word disabled or available, or else `otherwise`, in its colour."""
+    """The word "disabled" or "available" in its colour. For an object that is neither, the word in `otherwise`."""
     if not enabled:
         return state_text("disabled")
     return state_text("available" if available else otherwise)
@@ -130,7 +131,7 @@ def document_title(kind: str, key: str) -> str:
 
 
 def display_key(key: str) -> str:
-    """A key; an internationalized domain name in Unicode, with its ASCII form in brackets."""
+    """A key as it is printed. An internationalized domain name is in Unicode, followed by its ASCII form."""
     if "xn--" not in key:
         return key
     from trunkline.documents.dns_name import unicode_name  # few names need it, and it takes long to load
@@ -149,7 +150,7 @@ def count(number: int, noun: str) -> str:
 
 
 def first_names(names: Sequence[str], limit: int = 1) -> str:
-    """The first `limit` names, and the number of the others."""
+    """The first `limit` names, and how many others there are: "a, b and 3 more"."""
     listed = ", ".join(names[:limit])
     left_out = len(names) - limit
     return f"{listed} and {left_out:,} more" if left_out > 0 else listed

@@ -22,7 +22,10 @@ SLOW_DOCUMENT_COUNT = 5000
 
 @contextmanager
 def progress_bar(step: str = "waiting", *, is_needed: bool = True) -> Iterator[line_table.Progress]:
-    """Yields a function that updates the bar, which begins with `step`. The bar is shown only on a terminal."""
+    """Shows a progress bar, and yields a function that updates it. `step` is the first label of the bar.
+
+    The bar is shown only on a terminal, and only if `is_needed`.
+    """
     terminal = Console(stderr=True)
     if not (is_needed and terminal.is_terminal and sys.stdout.isatty()):
         yield lambda step, done, total: None
@@ -34,5 +37,5 @@ def progress_bar(step: str = "waiting", *, is_needed: bool = True) -> Iterator[l
 
 
 def waiting_for_node(documents: int) -> AbstractContextManager[object]:
-    """Shows that the node works on these documents, if they are many."""
+    """Shows a progress bar while the node processes this number of documents, if the number is large."""
     return progress_bar(f"the node is processing {documents:,} objects", is_needed=documents >= SLOW_DOCUMENT_COUNT)

@@ -32,6 +32,7 @@ _TYPES: Mapping[str, type[Any]] = {"string": str, "integer": int, "number": floa
 
 
 def _command(model: type[Scenario]) -> Command:
+    """Creates the command for a scenario. Its options and its help are derived from the scenario's JSON schema."""
     properties = schema_of(model)["properties"]
     names = sorted(properties, key=lambda name: name not in model.__annotations__)  # inherited parameters come last
     schemas = {name: _without_null(properties[name]) for name in names}
@@ -116,7 +117,7 @@ def _read(value: Any, schema: Mapping[str, Any]) -> Json:
     """
     if schema["type"] != "array":
         return value
-    lists = [_members(text, schema) for text in value]
+    lists = [_members(text, schema) for text in value]  # `value` has one text for each use of the option
     if _is_list_of_lists(schema):
         return lists
     return [member for members in lists for member in members]
@@ -143,7 +144,7 @@ def _render(result: ScenarioSetUp) -> Output:
 
 
 def print_help(context: typer.Context) -> None:
-    """Lists the scenarios if none is given."""
+    """Lists the scenarios if the user has not named one."""
     if context.invoked_subcommand is None:
         print(context.get_help())
 

@@ -29,22 +29,22 @@ REQUEST_TIMEOUT = 300.0
 """Seconds that a request may take. Applying many thousands of documents takes a while."""
 
 NON_TERMINAL_WIDTH = 160
-"""Columns if the output goes to a pipe or a file."""
+"""The width of the output, in columns, if it goes to a pipe or a file."""
 
 SHARED_OPTIONS = "Options of every command"
 
-_shared = partial(typer.Option, rich_help_panel=SHARED_OPTIONS)
+_shared_option = partial(typer.Option, rich_help_panel=SHARED_OPTIONS)
 
-AsJson = Annotated[bool, _shared("--json", help="Print JSON.")]
+AsJson = Annotated[bool, _shared_option("--json", help="Print JSON.")]
 Url = Annotated[
     str,
-    _shared(
+    _shared_option(
         "--url", envvar="TRUNKLINE_URL", help="URL of the node; default: the node that runs with the state folder."
     ),
 ]
 Token = Annotated[
     str | None,
-    _shared(
+    _shared_option(
         "--token",
         envvar="TRUNKLINE_TOKEN",
         help="Token for the node; default for a node on this machine: the file `token` in the state folder.",
@@ -53,16 +53,17 @@ Token = Annotated[
 # The parser reads the file, so the value of this option is the token.
 TokenFile = Annotated[
     str | None,
-    _shared(
+    _shared_option(
         "--token-file", metavar="FILE", parser=node_address.read_token_file, help="A file that contains only the token."
     ),
 ]
 State = Annotated[
-    Path, _shared("--state", envvar="TRUNKLINE_STATE", readable=False, help="State folder of a node on this machine.")
+    Path,
+    _shared_option("--state", envvar="TRUNKLINE_STATE", readable=False, help="State folder of a node on this machine."),
 ]
 Insecure = Annotated[
     bool,
-    _shared(
+    _shared_option(
         "--insecure",
         envvar="TRUNKLINE_INSECURE",
         help="Send tokens to other machines over plain HTTP without a warning.",
@@ -85,14 +86,14 @@ class Session:
             raise Unauthorized("no token")
 
     def print(self, result: object, parts: Iterable[RenderableType]) -> None:
-        """Prints a result: as JSON if the user wants that, otherwise these parts.
+        """Prints `result` as JSON if the user gave `--json`. Otherwise prints `parts`, the same result for people.
 
-        Parts that are plain strings bypass Rich: they may be long, and the terminal wraps them much faster.
+        Parts that are plain strings bypass Rich: they may be long, and the terminal wraps them much faster than Rich.
         """
         if self.as_json:
             print_json(result, self.client.json_of)
             return
-        from trunkline.cli.output import Escaped  # `serve` starts sooner without it
+        from trunkline.cli.output import Escaped  # imported late, so that `trunkline serve` starts sooner
 
         for part in parts:
             if isinstance(part, str):
@@ -112,7 +113,7 @@ def print_json(result: object, json_of: Callable[[Any], Json] | None = None) -> 
 
 
 def terminal() -> Console:
-    """Standard output. Markup is off, because documents may contain text that looks like markup."""
+    """A Rich console for standard output. Markup is off, because documents may contain text that looks like markup."""
     from rich.console import Console
 
     plain_console = partial(Console, markup=False, highlight=False, emoji=False)
@@ -127,13 +128,17 @@ def create_group(
     group = group_of(about)
     for name, command in commands.items():
         add_command(group, command, name)
-    for old, name in (old_names or {}).items():
-        add_command(group, commands[name], old, hidden=True)
+    for old_name, name in (old_names or {}).items():
+        add_command(group, commands[name], old_name, hidden=True)
     return group
 
 
 def add_command(app: typer.Typer, command: Command, name: str, *, hidden: bool = False) -> None:
-    """Adds `command(session, …)` to an app, with the options of every command; errors become exit codes."""
+    """Adds `command(session, …)` to an app.
+
+    The added command also has the shared options, such as `--url`. It opens a session from these, passes the session to
+    `command`, and turns errors into exit codes.
+    """
     _session, *command_parameters = inspect.signature(command, eval_str=True).parameters.values()
     shared_parameters = inspect.signature(_open_session, eval_str=True).parameters
 
@@ -171,7 +176,7 @@ def _open_session(
         print_error(plain_http_warning([node.url]))
     with with_origin(node), NodeClient(node, token, timeout=REQUEST_TIMEOUT, keeps_json=as_json) as client:
         try:
-            yield Session(client, terminal(), as_json, token is not None)
+            yield Session(client, terminal(), as_json, has_token=token is not None)
         except NotFound as error:
             raise with_suggestion(client, error) from None
         except Unauthorized:

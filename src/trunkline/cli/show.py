@@ -29,18 +29,18 @@ from trunkline.results.status import AddressStatus, DomainStatus, NodeStatus, Po
 from trunkline.results.traffic import Loads
 
 MAX_TABLE_ROWS = 1000
-"""Rows of a table of one kind; formatting more takes seconds."""
+"""The most rows in the table of one kind. Formatting more rows takes seconds."""
 
 Filters = Mapping[str, str | bool]
 """Filters of the API, by name."""
 
 Status = AddressStatus | PoolStatus | DomainStatus | ZoneStatus
 
-WITH_HEALTH = ("access_domain", "pool", "address")
+KINDS_WITH_HEALTH = ("access_domain", "pool", "address")
 """The kinds that have health."""
 
 NOTABLE_LOOKUPS = frozenset({"host_same_for_lines", "host_never_resolved"})
-"""The codes of reasons that say more about a flattened host than its row in the table."""
+"""Reasons with these codes are printed below the table of a flattened host, because its rows do not show them."""
 
 
 def show(
@@ -121,7 +121,7 @@ def _find(client: Client, name: str) -> tuple[str, str]:
 
 
 def _show_kind(session: Session, kind: str, filters: Filters) -> None:
-    if kind in (*WITH_HEALTH, "place"):
+    if kind in (*KINDS_WITH_HEALTH, "place"):
         page = _read_rows(session, kind, MAX_TABLE_ROWS, filters)
     else:
         rows = session.client.list(kind, **filters).body
@@ -140,9 +140,9 @@ def _read_rows(session: Session, kind: str, limit: int, filters: Filters) -> Sta
 def _show_all(session: Session) -> None:
     node = session.client.status()
     try:
-        pages = {kind: _read_rows(session, kind, MAX_ROWS, {}) for kind in WITH_HEALTH}
+        pages = {kind: _read_rows(session, kind, MAX_ROWS, filters={}) for kind in KINDS_WITH_HEALTH}
     except NotReady:
-        session.print({"node": node}, _render_all(node, {}))
+        session.print({"node": node}, _render_all(node, pages={}))
         raise
     result = {"node": node, **{kind: page.rows for kind, page in pages.items()}}
     session.print(result, _render_all(node, pages))
@@ -174,7 +174,7 @@ def _render_table(kind: str, page: StatusPage[object], limit: int) -> Output:
     yield TABLES[kind](page.rows[:limit])
     if page.count > limit:
         command = f"trunkline show {SECTION_OF[kind]}"
-        if limit == MAX_TABLE_ROWS:
+        if limit == MAX_TABLE_ROWS:  # the user has typed that command already
             command += " --json"
         yield Text(f"  … and {page.count - limit:,} more: {command}", "dim")
 
@@ -185,7 +185,7 @@ def _show_one(session: Session, kind: str, key: str) -> None:
     failover = None
     fetched = client.get(kind, key)
     result = {"document": fetched.body, "revision": fetched.revision}
-    if kind in WITH_HEALTH:
+    if kind in KINDS_WITH_HEALTH:
         status = _status(client, kind, key)
         result["status"] = status
         failover = status.failover if isinstance(status, DomainStatus) else None
@@ -204,7 +204,7 @@ def _show_one(session: Session, kind: str, key: str) -> None:
 def _loads(client: Client, kind: str, key: str) -> Loads | None:
     """The queries per second of an address or pool; None if the node is too old to report them."""
     try:
-        return client.loads(pools=[key]) if kind == "pool" else client.loads([key])
+        return client.loads(pools=[key]) if kind == "pool" else client.loads(addresses=[key])
     except NotFound:
         return None
 

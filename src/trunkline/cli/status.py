@@ -1,4 +1,4 @@
-"""The commands status, which says in at most ten lines what is wrong now, and summary."""
+"""The commands status and summary. `status` says in at most ten lines what is wrong now."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from trunkline.results.answers import Incident, Incidents
 from trunkline.results.status import NodeStatus
 
 MAX_LINES = 10
-"""Lines that are printed without `--all`."""
+"""The most lines that are printed without `--all`."""
 
 MAX_INCIDENTS = 1000
 """The most incidents that are fetched."""
@@ -33,7 +33,7 @@ STATES = {
 """The words that users see for each state of an incident."""
 
 UNITS = ((86_400, "day"), (3600, "h"), (60, "min"), (1, "s"))
-"""Seconds and name of each unit of durations, the largest first."""
+"""The units of durations, the largest first: the number of seconds in the unit, and its name."""
 
 All = Annotated[bool, typer.Option("--all", help=f"Show everything, not only the first {MAX_LINES} lines.")]
 
@@ -59,7 +59,10 @@ def _show(session: Session, *, show_all: bool) -> None:
 
 
 def render(node: NodeStatus, incidents: Incidents, terminal: Console, now: float, *, show_all: bool) -> Iterator[Text]:
-    """What is wrong, then the state of the node: at most MAX_LINES in this terminal, unless `show_all`."""
+    """Yields what is wrong, then the state of the node.
+
+    Unless `show_all` is set, the texts take at most MAX_LINES lines at the width of `terminal`.
+    """
     incident_texts = [incident_text(incident, now) for incident in incidents.incidents]
     problems = list(_problems(node, now))
     state = _node_state(node)
@@ -67,7 +70,7 @@ def render(node: NodeStatus, incidents: Incidents, terminal: Console, now: float
         shown_problems = problems
         shown_incidents = incident_texts
     else:
-        room = MAX_LINES - 1 - _line_count([state], terminal)  # one line says how many more there are
+        room = MAX_LINES - 1 - _line_count([state], terminal)  # 1 for the line "… and 5 more problems"
         room_for_problems = room // 2 if incident_texts else room
         shown_problems = _fitting(problems, room_for_problems, terminal)
         shown_incidents = _fitting(incident_texts, room - _line_count(shown_problems, terminal), terminal)
@@ -82,7 +85,7 @@ def render(node: NodeStatus, incidents: Incidents, terminal: Console, now: float
 
 
 def incident_text(incident: Incident, now: float) -> Text:
-    """What is wrong, since when and why; and in a second line what clients get because of it."""
+    """Two lines: what is wrong, since when and why; then what clients get as a result."""
     title = incident.name if incident.kind == "address" else document_title(incident.kind, incident.name)
     since = f" for {duration(now - incident.since)}" if incident.since else ""
     style = "red" if incident.unavailable or incident.state == "held" else "yellow"

@@ -30,7 +30,7 @@ def _access_domains(rows: Iterable[DomainStatus]) -> RenderableType:
             result.add_row(
                 name, state, answer.line, ", ".join(answer.answer), output.ditto(answer.because, reason_above)
             )
-            name = ""
+            name = ""  # only the first row of an access domain shows its name and state
             state = Text()
             reason_above = answer.because
     return result
@@ -39,7 +39,8 @@ def _access_domains(rows: Iterable[DomainStatus]) -> RenderableType:
 def _pools(rows: Iterable[PoolStatus]) -> RenderableType:
     result = output.table("pool", "state", "health", "policy", "addresses", "reason")
     for row in rows:
-        policy = f"{row.policy}, {row.on_duty} is active" if row.on_duty else row.policy
+        active_address = row.on_duty
+        policy = f"{row.policy}, {active_address} is active" if active_address else row.policy
         if row.sticky:
             policy += ", sticky"
         reason = "" if row.health == "ok" else row.because
@@ -54,15 +55,19 @@ def _addresses(rows: Iterable[AddressStatus]) -> RenderableType:
         time = output.format_time(since) if since else ""
         health = "unchecked" if row.unchecked and row.health == "ok" else row.health
         result.add_row(row.name, row.endpoint, _state(row), output.health_text(health), time, _address_reason(row))
-        for on_line in row.lines:
-            state = output.state_text("available" if on_line.available else "unavailable")
-            reason = output.reason_beside(on_line.health, on_line.because).removeprefix(f"for {on_line.line}: ")
-            result.add_row(f"  for {on_line.line}", "", state, output.health_text(on_line.health), "", reason)
+        for line_status in row.lines:
+            label = f"for {line_status.line}"
+            state = output.state_text("available" if line_status.available else "unavailable")
+            reason = output.reason_beside(line_status.health, line_status.because)
+            reason = reason.removeprefix(f"{label}: ")  # the first column names the line already
+            result.add_row(f"  {label}", "", state, output.health_text(line_status.health), "", reason)
     return result
 
 
 def _address_reason(address: AddressStatus) -> str:
-    if address.lines and not address.held:
+    differs_by_line = bool(address.lines)
+    is_held_by_brake = address.held
+    if differs_by_line and not is_held_by_brake:
         reasons = ["differs by line"]
     else:
         reasons = [output.reason_beside(address.health, address.because)]
@@ -72,7 +77,7 @@ def _address_reason(address: AddressStatus) -> str:
 
 
 def _override_details(override: OverrideStatus) -> Iterator[str]:
-    """When an overridden address has expired from caches, and when the override ends."""
+    """Details of an override: when the address expires from caches, where it is still answered, and the end time."""
     if override.drained_at:
         yield f"expires from caches at {output.format_time(override.drained_at)}"
     if override.still_answered:
@@ -109,9 +114,9 @@ def resolved_hosts(address: AddressStatus) -> RenderableType:
         location = f"{host.location}, by client subnet" if host.by_subnet else host.location
         time = output.format_time(host.resolved) if host.resolved else ""
         ttl = output.format_seconds(host.ttl)
-        result.add_row(
-            host.type, host.line, ", ".join(ips) or "none", ttl, location, f"{time} (stale)" if host.stale else time
-        )
+        if host.stale:
+            time += " (stale)"
+        result.add_row(host.type, host.line, ", ".join(ips) or "none", ttl, location, time)
     return result
 
 
@@ -125,16 +130,20 @@ def results_by_location(address: AddressStatus) -> RenderableType:
             result.add_row(monitor, port, "", output.health_text(task.state), "", task.detail)
         for report in task.places:
             since = output.format_time(report.since) if report.since else ""
-            detail = report.detail if report.counts else f"{report.detail}; does not count now"
+            is_counted = report.counts
+            detail = report.detail if is_counted else f"{report.detail}; does not count now"
             result.add_row(monitor, port, report.place, output.health_text(report.state), since, detail)
-            monitor = ""
+            monitor = ""  # only the first row of a task shows its monitor and port
             port = ""
     return result
 
 
 def health_filter(text: str) -> str:
     """The API's health value for a word that tables show: `down` is `exceptional`. Other texts stay as they are."""
-    return next((value for value, word in output.HEALTH.items() if word == text.lower()), text)
+    for api_value, word in output.HEALTH.items():
+        if word == text.lower():
+            return api_value
+    return text
 
 
 def _settings(rows: Iterable[Json]) -> RenderableType:
@@ -223,4 +232,4 @@ TABLES: Mapping[str, Callable[[Any], RenderableType]] = {
     "settings": _settings,
     **{kind: partial(_documents, columns) for kind, columns in COLUMNS.items()},
 }
-"""The function that makes the table of each kind, from its statuses or else from its documents."""
+"""The function that makes the table of each kind. It takes statuses if the kind has them, and otherwise documents."""

@@ -8,27 +8,27 @@ from trunkline.cli.output import MAX_ROWS, Output, more, table
 from trunkline.results.traffic import Load, Loads, rate_text
 
 MIN_QUERIES = 30
-"""Fewer queries than this say nothing about how the traffic is divided."""
+"""With fewer queries than this, the shares of the addresses are not meaningful."""
 
 
 def render_loads(loads: Loads) -> Output:
-    """A table of loads, notes on what its numbers cover, and warnings. Nothing if there are hardly any queries."""
-    shown = [("address", load) for load in loads.addresses[:MAX_ROWS]]
-    shown += [("pool", load) for load in loads.pools[:MAX_ROWS]]
-    if not any(_is_worth_showing(load, loads.seconds) for _, load in shown):
+    """A table of query rates, notes on what they cover, and warnings. Yields nothing if there are few queries."""
+    shown_loads = [("address", load) for load in loads.addresses[:MAX_ROWS]]
+    shown_loads += [("pool", load) for load in loads.pools[:MAX_ROWS]]
+    if not any(_is_worth_showing(load, loads.seconds) for _, load in shown_loads):
         return
-    has_capacity = any(load.capacity for _, load in shown)
+    has_capacity = any(load.capacity for _, load in shown_loads)
     rows = table("traffic of", "queries/s", "capacity") if has_capacity else table("traffic of", "queries/s")
-    for kind, load in shown:
+    for kind, load in shown_loads:
         cells: list[str | Text] = [f"{kind} {load.name}", _rates(load)]
         if has_capacity:
             cells.append(_capacity(load))
         rows.add_row(*cells)
     yield ""
     yield rows
-    yield from more(len(loads.addresses) + len(loads.pools) - len(shown))
+    yield from more(len(loads.addresses) + len(loads.pools) - len(shown_loads))
     yield Text("  " + "; ".join(map(str, loads.notes)), "dim")
-    for _, load in shown:
+    for _, load in shown_loads:
         if load.warning:
             yield Text(f"warning: {load.warning}", _style(load))
 

@@ -25,7 +25,7 @@ class PlainCommand(TyperCommand):
     """A command whose usage errors read like errors in documents."""
 
     def parse_args(self, ctx: Any, args: list[str]) -> list[str]:
-        """The remaining arguments; raises BadParameter."""
+        """Parses the arguments, and returns those that are left over. Raises BadParameter with a plain message."""
         try:
             return super().parse_args(ctx, args)
         except typer.BadParameter as error:

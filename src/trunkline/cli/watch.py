@@ -23,16 +23,17 @@ LONG_POLL_TIMEOUT = 50.0
 """Seconds that one request waits for a change."""
 
 MIN_INTERVAL = 0.5
-"""Seconds between two outputs, so that frequent changes do not load the node."""
+"""The least seconds between two outputs, so that frequent changes do not put load on the node."""
 
 RETRY_DELAY = 2.0
 """Seconds until the next attempt while the node is restarting."""
 
 
 def watch(session: Session, show: Callable[[], None], *, is_repeated: bool) -> None:
-    """Runs `show`, which prints with `session.print`; if `is_repeated`, again after each change, until Ctrl-C.
+    """Runs `show`, a function that prints with `session.print`. If `is_repeated`, runs it again after each change on
+    the node, until Ctrl-C.
 
-    A terminal shows the newest output in place. In a file or pipe, each changed output is appended.
+    On a terminal, the new output replaces the old one. In a file or pipe, each changed output is appended.
     """
     if not is_repeated:
         show()
@@ -49,7 +50,7 @@ def watch(session: Session, show: Callable[[], None], *, is_repeated: bool) -> N
 
 
 def _outputs(client: Client, show: Callable[[], None]) -> Iterator[str]:
-    """Yields what `show` prints, at first and whenever that changes."""
+    """Yields what `show` prints: once at the start, and again whenever the output differs from the previous one."""
     etag = ""
     last_output = ""
     while True:

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from trunkline.client import Client
 
 MAX_SINGLE_REQUESTS = 100
-"""Up to this number, zones are fetched from the node one by one; more are fetched as one list."""
+"""Up to this many zones are fetched from the node one by one. For more, the list of all zones is fetched."""
 
 
 def read_zone(path: Path, origin: str, text: str) -> ParsedDocument:
@@ -33,17 +33,18 @@ def read_zone(path: Path, origin: str, text: str) -> ParsedDocument:
 
 
 def with_settings(parsed: Sequence[ParsedDocument]) -> tuple[ParsedDocument, ...]:
-    """Joins each zone from a zone file with the document that has its other fields but no records."""
+    """Merges each zone from a zone file with its settings: a YAML document for the same zone that has no records."""
     zone_files = {item.document.key: item for item in parsed if item.only_records}
-    joined: dict[str, ParsedDocument] = {}
+    merged_zones: dict[str, ParsedDocument] = {}
     remaining = []
     for item in parsed:
         key = item.document.key
         if not item.only_records and key in zone_files and _has_only_settings(item.document):
-            joined[key] = _joined(zone_files[key], item)
+            merged_zones[key] = _joined(zone_files[key], item)
         else:
             remaining.append(item)
-    return tuple(joined.get(item.document.key, item) if item.only_records else item for item in remaining)
+    # A merged zone takes the position of its zone file.
+    return tuple(merged_zones.get(item.document.key, item) if item.only_records else item for item in remaining)
 
 
 def _has_only_settings(document: Document) -> bool:
@@ -77,12 +78,12 @@ def documents_to_apply(client: Client, parsed: Iterable[ParsedDocument]) -> list
     ]
     if problems:
         raise DocumentError(problems)
-    stored = _stored_zones(client, [item.document.key for item in parsed if item.only_records])
+    stored_zones = _stored_zones(client, [item.document.key for item in parsed if item.only_records])
     documents = []
     for item in parsed:
         document = item.document
-        if item.only_records and isinstance(document, Zone) and document.key in stored:
-            document = keep_fields(document, stored[document.key])
+        if item.only_records and isinstance(document, Zone) and document.key in stored_zones:
+            document = keep_fields(document, stored_zones[document.key])
         documents.append(document)
     return documents
 
@@ -93,9 +94,9 @@ def _is_empty(zone: Zone) -> bool:
 
 def _stored_zones(client: Client, names: Sequence[str]) -> Mapping[str, Zone]:
     if len(names) > MAX_SINGLE_REQUESTS:
-        wanted = set(names)
+        wanted_names = set(names)
         bodies = client.list(Zone.kind).body
-        return {body["name"]: Zone.model_validate(body) for body in bodies if body["name"] in wanted}
+        return {body["name"]: Zone.model_validate(body) for body in bodies if body["name"] in wanted_names}
     zones = {}
     for name in names:
         with suppress(NotFound):
