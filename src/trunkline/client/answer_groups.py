@@ -14,7 +14,7 @@ from trunkline.results.logs import LoggedSwitch
 R = TypeVar("R", AnswerChange, Fallback, LostLine, LoggedSwitch)
 
 MAX_TIME_APART = 1.0
-"""Seconds within which changes belong to the same group."""
+"""A change joins a group only if it happened within this many seconds of the group's first change."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,34 +30,40 @@ class AnswerGroup(Generic[R]):
 
 @dataclass(frozen=True, slots=True)
 class GroupedAnswers(Generic[R]):
-    """Groups of changes. `following` is the first row that is in no group, or None if all rows are in groups."""
+    """Groups of changes.
+
+    If the number of groups was limited, `following` is the first row that was left out. Otherwise it is None.
+    """
 
     groups: tuple[AnswerGroup[R], ...]
     following: R | None = None
 
 
 def group_answers(rows: Iterable[R], most: int | None = None) -> GroupedAnswers[R]:
-    """At most `most` groups, in the order of their first rows. Reads only as many rows as these groups need."""
+    """Groups rows that changed in the same way, in the order of each group's first row.
+
+    `most` limits the number of groups. Only as many rows are read as these groups need.
+    """
     groups: list[tuple[R, list[str]]] = []
-    newest_by_key: dict[Hashable, tuple[R, list[str]]] = {}
+    newest_group_by_key: dict[Hashable, tuple[R, list[str]]] = {}
     for row in rows:
         key = _key(row)
         access_domain = row.key if isinstance(row, LoggedSwitch) else row.access_domain
-        if key in newest_by_key:
-            first_row, access_domains = newest_by_key[key]
+        if key in newest_group_by_key:
+            first_row, access_domains = newest_group_by_key[key]
             if abs(_time(row) - _time(first_row)) <= MAX_TIME_APART:
                 access_domains.append(access_domain)
                 continue
         if len(groups) == most:
-            return GroupedAnswers(_frozen(groups), row)
+            return GroupedAnswers(_frozen(groups), following=row)
         group = (row, [access_domain])
-        newest_by_key[key] = group
+        newest_group_by_key[key] = group
         groups.append(group)
     return GroupedAnswers(_frozen(groups))
 
 
 def answer_text(row: AnswerChange, *, after: bool) -> str:
-    """The answer before or after the change, with its TTL if that changes; empty if there is none."""
+    """The answer before or after the change, as text. The TTL is added if it changes. Empty if there is no answer."""
     answer = row.after if after else row.before
     ttl = row.ttl_after if after else row.ttl_before
     ttl_changes = None not in (row.ttl_before, row.ttl_after) and row.ttl_before != row.ttl_after
@@ -74,6 +80,7 @@ def _time(row: AnswerChange | Fallback | LostLine | LoggedSwitch) -> float:
 
 
 def _key(row: AnswerChange | Fallback | LostLine | LoggedSwitch) -> Hashable:
+    """What the rows of a group have in common: line, answers, TTLs and causes, as far as the type of row has them."""
     line = None if isinstance(row, Fallback) else row.line
     before = row.before if isinstance(row, AnswerChange | LoggedSwitch) else ()
     ttls = (row.ttl_before, row.ttl_after) if isinstance(row, AnswerChange) else ()

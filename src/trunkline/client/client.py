@@ -69,9 +69,9 @@ STATUS_TYPES: Mapping[str, type[Any]] = {
     "zone": ZoneStatus,
     "place": LocationStatus,
 }
-"""The type of the status of each kind that has one."""
+"""For each kind of document that has a status: the type of that status."""
 
-_STATUS_PATHS = {shape: f"/v1/status/{SECTION_OF[kind]}" for kind, shape in STATUS_TYPES.items()}
+_STATUS_PATHS = {status_type: f"/v1/status/{SECTION_OF[kind]}" for kind, status_type in STATUS_TYPES.items()}
 
 LOGS: Mapping[Any, str] = {
     LoggedAlert: "alerts",
@@ -81,9 +81,9 @@ LOGS: Mapping[Any, str] = {
     LoggedStatus: "standings",
     LoggedTable: "tables",
 }
-"""The name of the log for each type of entries."""
+"""The name of each log, by the type of its entries."""
 
-_LOG_TYPES = {name: shape for shape, name in LOGS.items()}
+_LOG_TYPES = {name: entry_type for entry_type, name in LOGS.items()}
 
 
 class Client(DocumentClient):
@@ -91,7 +91,7 @@ class Client(DocumentClient):
 
     @also_named(asker="client")
     def explain(self, name: str, client: str, type: str = "A", *, at: float | None = None) -> Explanation:
-        """How the answer for a client is chosen, or was chosen `at` a time in seconds since the epoch."""
+        """How the answer for a client is chosen. With `at`, in seconds since the epoch: how it was chosen then."""
         return self.read(Explanation, "GET", "/v1/explain", {"name": name, "from": client, "type": type, "at": at})
 
     def simulate(
@@ -103,7 +103,7 @@ class Client(DocumentClient):
     ) -> Simulation:
         """Which answers would change if these addresses, pools or lines failed. Nothing is changed.
 
-        Each of `cuts` is ADDRESS:LINE: that address fails only at the locations on that line.
+        Each item of `cuts` has the form ADDRESS:LINE, and means that the address fails only at that line's locations.
         """
         query = {"address": [*addresses], "pool": [*pools], "line": [*lines], "cut": [*cuts]}
         return self.read(Simulation, "GET", "/v1/simulate", query)
@@ -121,7 +121,7 @@ class Client(DocumentClient):
         return self.read(Retransferred, "POST", path, {"why": why}, timeout=TRANSFER_TIMEOUT)
 
     def delete_dynamic_records(self, name: str, type: str = "", *, why: str = "") -> ApplyResult:
-        """Deletes the records of a name that came from dynamic updates; `type` selects one type. Raises NotFound."""
+        """Deletes the records that dynamic updates created for a name, or only those of one `type`. Raises NotFound."""
         return self.write(ApplyResult, "DELETE", "/v1/dynamic_records", {"name": name, "type": type, "why": why})
 
     def dnssec(self, zone: str) -> ZoneSigningStatus:
@@ -192,8 +192,8 @@ class Client(DocumentClient):
     def changes(self, *, known: str = "", wait: float = 0.0, rows: bool = True) -> tuple[Changes, str] | None:
         """The revision of the node, and an ETag for all documents and statuses.
 
-        `known` is an earlier ETag. With it, the result also has the statuses that have changed since, unless `rows` is
-        false. The result is None if nothing changes within `wait` seconds.
+        `known` is the ETag from an earlier call. With it, the result is None if nothing changes within `wait` seconds.
+        If something changes, the result also has the statuses that have changed, unless `rows` is false.
         """
         headers = {"If-None-Match": known} if known else {}
         query = {"wait": wait} if rows else {"wait": wait, "rows": False}  # older nodes refuse unknown parameters
@@ -207,13 +207,13 @@ class Client(DocumentClient):
         return self.read(Traffic, "GET", "/v1/traffic")
 
     def loads(self, addresses: Sequence[str] = (), pools: Sequence[str] = ()) -> Loads:
-        """Queries per second of these addresses, and of these pools with their addresses; by default of all."""
+        """The queries per second of these addresses, and of these pools and their addresses. The default is all."""
         return self.read(Loads, "GET", "/v1/traffic/loads", {"address": [*addresses], "pool": [*pools]})
 
     def series(
         self, kinds: Sequence[str], keys: Sequence[str] = (), *, limit: int = 20, within: str = DEFAULT_RANGE
     ) -> Day:
-        """Time series of these keys, or else of the `limit` keys with the largest values.
+        """The time series of these keys, such as names of addresses. Without keys: the `limit` largest series.
 
         `kinds` are values of `SeriesKind`. `within` is "1h", "24h", "7d" or "30d".
         """
@@ -355,7 +355,7 @@ class Client(DocumentClient):
     def assignments(self, location: str, *, known: str = "", wait: float = 0.0) -> tuple[Json, str] | None:
         """The checks that a location is to run, and their ETag. Raises NotFound if there is no such location.
 
-        `known` is an earlier ETag. With it, the result is None if nothing changes within `wait` seconds.
+        `known` is the ETag from an earlier call. With it, the result is None if nothing changes within `wait` seconds.
         """
         headers = {"If-None-Match": known} if known else {}
         response = self.request("GET", "/v1/assignments", params={"place": location, "wait": wait}, headers=headers)
@@ -374,7 +374,10 @@ class Client(DocumentClient):
 
 
 def _status_type(kind: type[Any] | str) -> type[Any]:
-    """The status type of a kind that is given by name or as a type. Raises NotFound for a kind without a status."""
+    """The status type for a kind's name, such as "pool". A type is returned as it is.
+
+    Raises NotFound for a kind without a status.
+    """
     if not isinstance(kind, str):
         return kind
     if kind not in STATUS_TYPES:

@@ -1,8 +1,8 @@
 """Decodes the JSON of the API into the types in `results`.
 
-The node may be of another release. Unknown fields are ignored, missing fields get their defaults, and a missing or
-unknown reason is replaced with the sentence beside it. Other values are not validated, because a newer node may have
-states that this release does not know.
+The node may run another release. Unknown fields are ignored, and missing fields get their defaults. A missing or
+unknown reason is replaced with a plain text reason, made from the English sentence in a field such as `because`. Other
+values are not validated, because a newer node may have states that this release does not know.
 """
 
 from __future__ import annotations
@@ -37,15 +37,15 @@ def decode(body: bytes, shape: type[T]) -> T:
 
 
 def rows_of(shape: type[T]) -> type[tuple[T, ...]]:
-    """The type of a list with rows of this type."""
+    """The type `tuple[shape, ...]`, into which a JSON list of such rows is decoded."""
     return tuple[shape, ...]  # type: ignore[valid-type]  # mypy allows no variables in types
 
 
-def read_problems(written: Iterable[Any], reasons: Iterable[Any]) -> list[Problem]:
-    """Decodes problems or warnings, whose reasons are in a parallel list. Older nodes send no reasons."""
+def read_problems(bodies: Iterable[Any], reasons: Iterable[Any]) -> list[Problem]:
+    """Decodes problems or warnings. `reasons` has the reason for each of `bodies`; older nodes send none."""
     padded_reasons = chain(reasons, repeat(None))
     problems = []
-    for body, reason_body in zip(written, padded_reasons, strict=False):
+    for body, reason_body in zip(bodies, padded_reasons, strict=False):
         reason = read_reason(reason_body, body["message"], body["remedy"])
         problems.append(Problem(body["place"], body["field"], reason))
     return problems
@@ -87,12 +87,16 @@ class _Schemas:
     def _reference(self, shape: Any) -> CoreSchema:
         name = f"{shape.__module__}.{shape.__name__}"
         if name not in self.definitions:
-            self.definitions[name] = core_schema.any_schema()  # ends the recursion
+            # A placeholder, so that a dataclass that contains itself does not recurse forever.
+            self.definitions[name] = core_schema.any_schema()
             self.definitions[name] = self._dataclass_schema(shape, name)
         return core_schema.definition_reference_schema(name)
 
     def _dataclass_schema(self, shape: Any, name: str) -> CoreSchema:
-        """The schema of a dataclass. Derived fields come first, because reading `warnings` needs `warning_reasons`."""
+        """The schema of a dataclass.
+
+        Fields with `init=False` are decoded first, because decoding `warnings` needs the field `warning_reasons`.
+        """
         hints = get_type_hints(shape)
         ordered_fields = sorted(fields(shape), key=lambda field: field.init)
         field_schemas = [
@@ -130,6 +134,7 @@ def _read_warnings(bodies: Any, info: ValidationInfo) -> tuple[Problem, ...]:
 
 
 def _reason_schema(name: str, hints: Mapping[str, Any], *, is_optional: bool) -> CoreSchema:
+    """The schema of a field that holds a Reason. It also reads the field with the sentence, which is decoded first."""
     sentence_field = _sentence_field(name, hints)
 
     def read(body: Any, earlier_fields: Mapping[str, Any]) -> Reason | None:
@@ -139,7 +144,8 @@ def _reason_schema(name: str, hints: Mapping[str, Any], *, is_optional: bool) ->
         return _shared_reason(to_json(body), sentence)
 
     schema = core_schema.with_info_plain_validator_function(lambda body, info: read(body, info.data))
-    if is_optional and not sentence_field:  # null needs no call of Python, which is slow for very many rows
+    # Without a sentence, null stays None. Pydantic does that without calling `read`, which is slow in long lists.
+    if is_optional and not sentence_field:
         return core_schema.with_default_schema(core_schema.nullable_schema(schema), default=None)
     return core_schema.with_default_schema(
         schema,

@@ -25,7 +25,7 @@ from trunkline.results.status import Dependencies
 T = TypeVar("T")
 
 Documents = Iterable[Document] | Mapping[str, Sequence[Json]]
-"""Documents as objects, or as JSON by section. Only the node validates JSON."""
+"""Documents as objects, or as JSON by section. The client does not validate the JSON form; the node does."""
 
 ZONE_FILE = "text/dns"
 
@@ -36,7 +36,8 @@ _ETAG = re.compile(r'(?:W/)?"(\d+)"')
 class Fetched(Generic[T]):
     """A response body and its revision, for a later conditional write.
 
-    Documents stay JSON, so that a client of another release can change them and write them back.
+    Documents are not decoded, so that a client of another release can change them and write them back without losing
+    the fields that it does not know.
     """
 
     body: T
@@ -53,7 +54,7 @@ class DocumentClient(HttpConnection):
     def list(self, kind: str, **filters: Json) -> Fetched[Sequence[Json]]:
         """All documents of a kind, or those that match the filters: `contains`, `type`, `enabled` … (see OpenAPI).
 
-        The revision is the store's when the first page was read; later pages may contain later writes.
+        The revision is that of the store when the first page was read. Later pages may include later writes.
         """
         pages = list(self.pages(f"/v1/{SECTION_OF[kind]}", filters))
         rows = [row for page in pages for row in body_of(page)]
@@ -68,7 +69,7 @@ class DocumentClient(HttpConnection):
         return self.request("GET", path_of("zone", name), headers={"Accept": ZONE_FILE}).text
 
     def put(self, document: Document, *, why: str = "", expected: int | None = None) -> ApplyResult:
-        """Creates or replaces a document; `expected` is its revision, or 0 if it must not exist yet."""
+        """Creates or replaces a document. `expected` is the document's revision, or 0 if it must not exist yet."""
         path = path_of(document.kind, document.key)
         return self._change("PUT", path, why, expected, json=document.model_dump(mode="json"))
 
@@ -117,7 +118,8 @@ class DocumentClient(HttpConnection):
     ) -> ApplyResult:
         """Renames a document together with all references to it.
 
-        `expected` is the revision of the document, and `store` is the revision of the whole store.
+        Two conditions are possible: `expected` is the revision that the document must have, and `store` the revision
+        that the whole store must have.
         """
         query = {"kind": kind, "key": key, "to": new, "why": why, "expected": store}
         return self.write(ApplyResult, "POST", "/v1/rename", query, headers=_condition(expected))
@@ -163,11 +165,14 @@ class DocumentClient(HttpConnection):
         return self.write(ScenarioSetUp, "POST", path, {"why": why, "dry_run": dry_run}, json=dict(parameters))
 
     def references(self, kind: str, key: str) -> References:
-        """The documents that refer to this one, directly or through others; raises NotFound."""
+        """The documents that refer to this document, directly or through others; raises NotFound."""
         return self.read(References, "GET", "/v1/references", {"kind": kind, "key": key})
 
     def dependencies(self, kind: str, keys: Sequence[str]) -> Fetched[Dependencies]:
-        """The documents with these keys and all that they use, by section, with statuses. Unknown keys are skipped."""
+        """The documents with these keys and all documents that they refer to, by section, with their statuses.
+
+        Unknown keys are skipped.
+        """
         response = self.request("GET", "/v1/dependencies", params={"kind": kind, "key": [*keys]})
         return Fetched(self.decode(response, Dependencies), _revision(response))
 
@@ -214,14 +219,15 @@ def sections_of(documents: Iterable[Document]) -> dict[str, list[Json]]:
 
 
 def _json_content(documents: Documents) -> dict[str, Any]:
-    """The options of a request with a large body, which Pydantic encodes faster than httpx does.
+    """The httpx options for a request with these documents as its body. Pydantic encodes them faster than httpx.
 
     Raises DocumentError if the body is too large for any node.
     """
     sections = dict(documents) if isinstance(documents, Mapping) else sections_of(documents)
     content = to_json(sections)
     if len(content) > MAX_BODY:
-        raise DocumentError([Problem("", "", Reason("documents_too_large", limit=MAX_BODY >> 20))])
+        reason = Reason("documents_too_large", limit=MAX_BODY // 2**20)  # in MiB
+        raise DocumentError([Problem("", "", reason)])
     return {"content": content, "headers": {"Content-Type": "application/json"}}
 
 
@@ -230,7 +236,10 @@ def _fetched(response: httpx.Response) -> Fetched[Json]:
 
 
 def _revision(response: httpx.Response) -> int:
-    """The revision in the ETag. A proxy that compresses responses makes the ETag weak (RFC 9110, section 8.8.1)."""
+    """The revision in the response's ETag.
+
+    The ETag may begin with W/, because a proxy that compresses responses makes it weak (RFC 9110, section 8.8.1).
+    """
     if tag := _ETAG.fullmatch(response.headers.get("etag", "")):
         return int(tag[1])
     raise NotTrunkline(f"{response.request.url} returns no revision: is it a trunkline node?")
@@ -242,11 +251,12 @@ def path_of(kind: str, key: str) -> str:
 
 
 def segment(text: str) -> str:
-    """One segment of a path. The segments "." and ".." are quoted too, because they have a meaning of their own."""
+    """Quotes a text as one segment of a URL's path. "." and ".." are quoted too, or they would change the path."""
     return quote(text, safe="") if text.strip(".") else text.replace(".", "%2E")
 
 
 def _condition(expected: int | None) -> dict[str, str]:
+    """The header that makes a write depend on a document's revision. 0 means that the document must not exist."""
     if expected is None:
         return {}
     return {"If-Match": f'"{expected}"'} if expected else {"If-None-Match": "*"}

@@ -32,16 +32,17 @@ ONCE = "Idempotency-Key"
 """The header that identifies a write, so that it takes effect once however often it is sent."""
 
 PAGE = 1000
-"""Rows in a page of a list. A node returns no more than this."""
+"""The number of rows that are requested for each page of a list. A node returns no more than this."""
 
 ROW_SEPARATOR = b",\n"
-"""The node puts each row on a line of its own, and no row contains a line break."""
+"""Separates the rows of a JSON list. The node puts each row on a line of its own, and no row contains a line break."""
 
 CONNECTION_BROKEN = (httpx.ReadError, httpx.WriteError, httpx.CloseError, httpx.RemoteProtocolError)
 """Errors of a connection that broke after it was established."""
 
 CLOCK_TOLERANCE = 3.0
-"""Seconds by which the clocks of a node and of this machine may differ. Responses have the time in whole seconds."""
+"""A node's clock counts as equal to this machine's if they differ by at most this many seconds. The tolerance is needed
+because the header Date has only whole seconds."""
 
 RETRY_DELAYS = (0.1, 1.0)
 """Seconds before each retry of a request whose connection broke."""
@@ -62,14 +63,16 @@ class HttpConnection:
     ) -> None:
         """Prepares the connection.
 
-        `url` can name a Unix socket: unix:/run/trunkline/api.sock. `timeout` is in seconds, for each request.
-        `transport` replaces the network in tests. With `direct`, proxies are ignored, as they always are for a node on
-        this machine. Without `keeps_json`, results have only attributes, which is faster for long lists.
+        url         the node's API; it can name a Unix socket, as in unix:/run/trunkline/api.sock
+        timeout     the seconds that each request may take
+        transport   replaces the network, for tests
+        direct      ignore HTTP proxies; they are always ignored for a node on this machine
+        keeps_json  make results usable as JSON too; without it they have only attributes, which is faster
         """
         self._keeps_json = keeps_json
         if keeps_json:
             register_with_yaml()
-        self._clock_ahead = 0.0
+        self._clock_ahead = 0.0  # seconds by which the node's clock is ahead of this machine's
         self._base = url.rstrip("/")
         self.url = shown_url(self._base)
         if url.startswith(UNIX):
@@ -94,7 +97,10 @@ class HttpConnection:
         self._http.close()
 
     def act_for(self, address: str) -> None:
-        """Names the user's address in the node's log. Nodes accept this only from their own machine."""
+        """Makes the node log later requests as coming from `address`, the IP address of the user.
+
+        A node accepts this only from a client on its own machine.
+        """
         self._http.headers["X-Forwarded-For"] = address
 
     def add_header(self, name: str, value: str) -> None:
@@ -112,7 +118,7 @@ class HttpConnection:
             self._clock_ahead = node_time - time.time()
 
     def read(self, shape: type[T], method: str, path: str, query: Mapping[str, Any] | None = None, **options: Any) -> T:
-        """The response, decoded to a type of `results`. Query parameters that are None or empty are left out."""
+        """Sends a request, and decodes the response into `shape`. None and "" in `query` are left out."""
         response = self.request(method, path, params=_without_empty(query or {}), **options)
         return self.decode(response, shape)
 
@@ -127,7 +133,8 @@ class HttpConnection:
     def write(self, *arguments: Any, **options: Any) -> Any:
         """Sends a write, which takes effect once even if it is sent several times.
 
-        If the first argument is a type, the response is decoded as by `read`; otherwise it is returned as by `json`.
+        If the first argument is a type, the other arguments and the result are those of the method `read`. Otherwise
+        they are those of the method `json`.
         """
         headers = {**options.pop("headers", {}), **idempotency_key()}
         has_shape = (not isinstance(arguments[0], str)) if arguments else ("shape" in options)
@@ -135,13 +142,16 @@ class HttpConnection:
         return send(*arguments, headers=headers, **options)
 
     def decode(self, response: httpx.Response, shape: type[T]) -> T:
-        """The body as this type, and as JSON; raises NotTrunkline if it is something else."""
+        """Decodes the body into `shape`, and with `keeps_json` makes the result usable as JSON too.
+
+        Raises NotTrunkline if the body has another structure.
+        """
         result = decoded(response, shape)
         return with_json(result, body_of(response)) if self._keeps_json else result
 
     @also_named(asked="query")
     def json(self, method: str, path: str, query: Mapping[str, Any] | None = None, **options: Any) -> Json:
-        """The body of the response. Query parameters that are None or empty are left out."""
+        """Sends a request, and returns the JSON of the response. None and "" in `query` are left out."""
         return body_of(self.request(method, path, params=_without_empty(query or {}), **options))
 
     @also_named(wanted="query")
@@ -154,7 +164,7 @@ class HttpConnection:
             yield page
 
     def request(self, method: str, path: str, **options: Any) -> httpx.Response:
-        """The response, if it is not an error. `options` are those of httpx."""
+        """Sends a request, and returns the response or raises the node's error. `options` are passed to httpx."""
         try:
             response = self._request_with_retries(method, path, **options)
         except httpx.TimeoutException as timeout:
@@ -178,12 +188,13 @@ class HttpConnection:
         """Sends a request. If the connection breaks, a read or a write with an idempotency key is sent again."""
         is_repeatable = method == "GET" or ONCE in options.get("headers", {})
         delays = RETRY_DELAYS if is_repeatable else ()
-        retried: tuple[type[httpx.RequestError], ...] = CONNECTION_BROKEN
+        retried_errors: tuple[type[httpx.RequestError], ...] = CONNECTION_BROKEN
         for delay in delays:
             try:
                 return self._http.request(method, self._base + path, **options)
-            except retried:
-                retried = (*CONNECTION_BROKEN, httpx.ConnectError)  # the node may be restarting
+            except retried_errors:
+                # Once a connection has broken, a refused one is retried too: the node may be restarting.
+                retried_errors = (*CONNECTION_BROKEN, httpx.ConnectError)
                 time.sleep(delay)
         return self._http.request(method, self._base + path, **options)
 
@@ -196,23 +207,28 @@ class Rows(Generic[T]):
 
     def __init__(self, shape: type[T] | None = None) -> None:
         self._shape = shape or cast(type[T], dict)
-        self._known: dict[bytes, T] = {}
+        self._previous_rows: dict[bytes, T] = {}
+        """The decoded rows from the previous call of `of`, by their JSON text."""
 
     def of(self, pages: Iterable[httpx.Response]) -> list[T]:
         """The rows of all pages; raises NotTrunkline if one is not JSON."""
-        known: dict[bytes, T] = {}
-        rows = [row for page in pages for row in self._page(page, known)]
-        self._known = known
+        current_rows: dict[bytes, T] = {}
+        rows = [row for page in pages for row in self._decode_page(page, current_rows)]
+        self._previous_rows = current_rows
         return rows
 
-    def _page(self, page: httpx.Response, known: dict[bytes, T]) -> Iterable[T]:
+    def _decode_page(self, page: httpx.Response, current_rows: dict[bytes, T]) -> Iterable[T]:
+        """The rows of one page. They are also added to `current_rows`, by their JSON text."""
         lines = page.content.removeprefix(b"[").removesuffix(b"]").split(ROW_SEPARATOR)
         try:
             for line in lines:
-                known[line] = self._known[line] if line in self._known else decode(line, self._shape)
+                if line in self._previous_rows:
+                    current_rows[line] = self._previous_rows[line]
+                else:
+                    current_rows[line] = decode(line, self._shape)
         except ValueError:  # the page is empty, or a proxy reformatted it
             return decoded(page, rows_of(self._shape))
-        return [known[line] for line in lines]
+        return [current_rows[line] for line in lines]
 
 
 def error_of(response: httpx.Response) -> TrunklineError:
@@ -276,7 +292,7 @@ def _authorization(token: str | None) -> dict[str, str]:
 
 
 def _ssl_context(url: str) -> ssl.SSLContext:
-    """The TLS settings for a URL. Without TLS, no certificates are loaded, because that takes longer than a request."""
+    """The TLS settings for a URL. For plain HTTP no certificates are loaded, which would take longer than a request."""
     if url.lower().startswith(("http://", UNIX)):
         return ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     return tls_context()

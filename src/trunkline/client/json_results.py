@@ -26,7 +26,7 @@ def with_json(result: T, body: Any) -> T:
 
 
 def join(shape: type[T], attributes: Mapping[str, Any], body: Mapping[str, Any]) -> T:
-    """A result of this type with these attributes, which is also a dictionary with the content of `body`."""
+    """Creates a result of the type `shape` with these attributes. It is also a dictionary with the items of `body`."""
     result: Any = dict.__new__(_dict_type(cast(Hashable, shape)))
     dict.update(result, body)
     for name, value in attributes.items():
@@ -66,6 +66,7 @@ def _field_names(shape: Any) -> tuple[str, ...]:
 
 @cache
 def _dict_type(shape: Any) -> Any:
+    """A subclass of both `shape` and dict, with the name of `shape`."""
     members = {"_shape": shape, "__repr__": shape.__repr__, "__hash__": shape.__hash__}
     return type(shape.__name__, (_ResultDict, shape), members)
 
@@ -76,7 +77,7 @@ class _ResultDict(dict[str, Any]):
     _shape: Any
 
     def __new__(cls, **values: Any) -> Any:
-        """Returns a plain dataclass: `dataclasses.replace` calls this, and its result has no JSON."""
+        """Returns a plain dataclass. Only `dataclasses.replace` calls this, and a changed result has no JSON."""
         return cls._shape(**values)
 
     def __eq__(self, other: object) -> bool:
@@ -111,7 +112,7 @@ class _FieldAndMethod(tuple[Any, ...]):
 
 
 class ResultList(list[Any]):
-    """A list of results, which can also be compared with a tuple, added to one, and hashed."""
+    """A list of results that also acts as a tuple: it can be hashed, and compared with or added to a tuple."""
 
     def __eq__(self, other: object) -> bool:
         return super().__eq__(list(other) if isinstance(other, tuple) else other)
@@ -136,7 +137,7 @@ class ResultList(list[Any]):
 @cache
 def register_with_yaml() -> None:
     """Lets PyYAML write results. By default it refuses subclasses of dict and list."""
-    from yaml.representer import Representer, SafeRepresenter  # most commands start without it
+    from yaml.representer import Representer, SafeRepresenter  # imported late, because most commands do not need it
 
     for representer in (SafeRepresenter, Representer):
         representer.add_multi_representer(_ResultDict, lambda dumper, result: dumper.represent_dict(dict.copy(result)))

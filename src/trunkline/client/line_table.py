@@ -18,7 +18,7 @@ CHUNK_BYTES = 1 << 20
 """Bytes of a file that are read and sent at a time."""
 
 EMBEDDED = ("asn", "country")
-"""Layers that come with the package. A file that is imported under such a name replaces the layer."""
+"""Layers that come with the package. A file that is imported under one of these names replaces the built-in layer."""
 
 Progress = Callable[[str, int, int], None]
 """Called with the current step, the amount done and the total; both numbers are 0 if they are unknown."""

@@ -1,6 +1,6 @@
 """The TLS certificates for connections to nodes and to etcd: trusted authorities, and the client's certificate.
 
-Health checks and alerts do not use them.
+Health checks and alerts do not use these certificates.
 """
 
 from __future__ import annotations
@@ -42,6 +42,6 @@ def tls_context() -> ssl.SSLContext:
 
 def _context_trusting(authorities: str) -> ssl.SSLContext:
     context = ssl.create_default_context(cafile=authorities)
-    # With this flag, Python 3.13 and newer refuse authorities that were created with `openssl req -x509`.
+    # Turn off strict checking. Python 3.13 turns it on, and then refuses authorities made with `openssl req -x509`.
     context.verify_flags &= ~ssl.VERIFY_X509_STRICT
     return context

@@ -1,4 +1,4 @@
-"""Changed answers, what is not available, and the number of queries, as the API returns them."""
+"""Changed answers, incidents and query counters, as the API returns them."""
 
 from __future__ import annotations
 
@@ -15,8 +15,8 @@ State = Literal["down", "forced_down", "drain", "held", "degraded", "empty"]
 class AnswerChange:
     """The answer for clients on one line, before and after a change.
 
-    If the name is not steered, the answer is the zone's own records, and its TTL is None. TTLs are in seconds. `line`
-    is the narrowest line that makes a difference, or "any".
+    If no access domain answers for the name, the answer is the zone's own records, and its TTL is None. TTLs are in
+    seconds. `line` is the most specific line that affects the answer, or "any" if the answer is the same on all lines.
     """
 
     access_domain: str
@@ -42,8 +42,9 @@ class DomainQueries:
 class Traffic:
     """Query counters since the process started, read at the time `at` (seconds since the epoch).
 
-    Two readings give a rate. `access_domains` has the names with the most queries, and `others` is the sum of the rest.
-    `lines` counts the queries by the client's line, for the lines that access domains use.
+    The difference between two readings gives a rate. `access_domains` has the names with the most queries, and `others`
+    is the number of queries for all other names. `lines` counts the queries by the client's line, for the lines that
+    access domains use.
     """
 
     at: float
@@ -59,7 +60,7 @@ class Incident:
 
     `kind` is address, pool or access_domain. Only an address has an `endpoint`. `state` is one of:
 
-    down         its health checks fail, or it is a name of a hosted zone that has no address
+    down         its health checks fail, or its endpoint is a name in a hosted zone, and that name has no address
     forced_down  an operator forced it down
     drain        an operator drains it
     held         its health checks fail, but answers still contain it, because the brake limits how many may change
@@ -67,10 +68,14 @@ class Incident:
                  forced it up
     empty        a pool or an access domain without anything to answer with
 
-    `since` is in seconds since the epoch, or None if unknown. `access_domains` is the number of affected access
-    domains, and `unavailable` is how many of them have no available address. `examples` are the first of their names.
-    `effect` sums this up in a sentence, with the most frequent of the `changes`. If an address is down only for some
-    lines, `lines` lists them.
+    The other fields:
+
+    `since`           when the state began, in seconds since the epoch; None if that is unknown
+    `access_domains`  the number of affected access domains
+    `unavailable`     how many of the affected access domains have no available address
+    `examples`        the names of the first few affected access domains
+    `effect`          a sentence that sums up what clients get, with the most frequent of the `changes`
+    `lines`           the lines for which an address is down, if it is not down for all lines
     """
 
     kind: str
@@ -101,8 +106,8 @@ class Incidents:
 class AnswerEffect:
     """Clients on `lines` get `after`, and would get `before` without the incident.
 
-    The line "any" stands for all clients. `access_domains` is the number of names to which this applies. It is a lower
-    bound if they have more than a thousand different settings.
+    The line "any" stands for all clients. `access_domains` is the number of access domains with this change. It is a
+    lower bound if the affected access domains have more than a thousand different settings.
     """
 
     lines: tuple[str, ...]

@@ -8,8 +8,10 @@ from enum import StrEnum
 
 @dataclass(frozen=True)
 class CheckedTask:
-    """The last results of one health check at one location, the oldest first. `ip` is the checked IP address of a
-    flattened address."""
+    """The last results of one health check at one location, the oldest first.
+
+    If the address is a flattened host name, `ip` is the one of its IP addresses that was checked.
+    """
 
     address: str
     monitor: str
@@ -43,9 +45,12 @@ class TaskState(StrEnum):
 class LocationStatus:
     """A location from which health checks run.
 
-    `tasks` is the number of its health checks. `heard` is the time of its last contact, in seconds since the epoch.
-    `here` is true if this node checks from the location, and `node` if any node does. `silent` is true if the location
-    has checks but no current report. `lines` are the lines that it is on, except `default`.
+    `here`    whether this node runs checks from the location
+    `tasks`   the number of its health checks
+    `heard`   the time of its last contact, in seconds since the epoch
+    `silent`  whether it has checks but no current report
+    `node`    whether any node runs checks from the location
+    `lines`   the lines that it is on, except `default`
     """
 
     name: str
@@ -62,7 +67,8 @@ class LocationStatus:
 
 @dataclass(frozen=True)
 class AcceptedReports:
-    """How many reports were accepted, and how many ignored because the location does not run that check now."""
+    """How many reports were accepted (`taken`), and how many were ignored. A report is ignored if its check is not
+    assigned to the location now."""
 
     taken: int
     ignored: int

@@ -13,7 +13,7 @@ from trunkline.results.traffic import Loads
 
 @dataclass(frozen=True)
 class Considered:
-    """A pool or an address that could have been chosen: whether it was, its health, and why."""
+    """A pool or an address that was a candidate for an answer: whether it was chosen, its health, and the reason."""
 
     name: str
     chosen: bool
@@ -30,18 +30,21 @@ class Considered:
 class Explanation:
     """Why a client gets its answer. `answer` is what the engine returns: one text per record.
 
-    `chain` has the queried name and the targets of CNAMEs. `asker` is the client, and `asker_lines` are its lines, best
-    first. `line` is the line that decided, or None. `access_domain` is None if the zone's own records answer. `scope`
-    is the ECS scope, or None.
+    `chain`          the queried name, followed by the targets of CNAME records
+    `asker`          the IP address of the client
+    `asker_lines`    the client's lines, the most specific first
+    `line`           the line that decided the answer, or None
+    `access_domain`  None if the zone's own records answer
+    `scope`          the scope prefix length of the EDNS client subnet, or None
 
-    `at` is None for the present. For a time in the past (seconds since the epoch), `answer` has all addresses that
-    answers were selected from.
+    `at` is None if the present is explained. Otherwise it is a time in the past, in seconds since the epoch, and
+    `answer` has all addresses that a query could get at that time.
 
     `drain_or_disable` says which pools the client gets while its own pool is drained, and while that pool is disabled.
-    It is empty if both have the same result.
+    It is empty if draining and disabling have the same result.
 
     `hosts` has the lookups behind the flattened addresses or the ALIAS record in the answer. Lookups have no history,
-    so for a time in the past it is empty, and `answer` has the host names.
+    so for a time in the past `hosts` is empty, and `answer` has the host names.
     """
 
     name: str
@@ -70,9 +73,9 @@ class Explanation:
 
 @dataclass(frozen=True)
 class ProbeRow:
-    """One row of the network probe: a client on a line, and its answer.
+    """The answer that a client on one line gets. `asker` is the IP address of that client.
 
-    `milliseconds` is the engine's time plus the duration of a query to the DNS port.
+    `milliseconds` is the time that the engine needs for the answer, plus the duration of a query to the DNS port.
     """
 
     line: str
@@ -117,13 +120,16 @@ class Fallback:
 class Simulation:
     """What would happen if some addresses failed, with the configuration of `revision` and the current health.
 
-    `addresses_out` would be removed from answers. `kept_by_hand` would stay, because of manual mode or an override.
-    `unnoticed` have no monitor. `brake` says why the brake would hold the changes until they are released; it is empty
-    if the brake would not. `traffic` has the addresses and pools that would get more or fewer queries.
+    `addresses_out`  the addresses that would be removed from answers
+    `kept_by_hand`   the addresses that would stay in answers, because of manual mode or an override
+    `unnoticed`      the addresses that would stay in answers, because they have no monitor
+    `brake`          why the brake would hold the changes until they are released; empty if it would not hold them
+    `traffic`        the addresses and pools that would get more or fewer queries
 
-    Two fields describe addresses that are cut from a line. `down_for` lists the lines for which each would be down, if
-    it stays up for others. `ignored_cuts` would stay in all answers, because too few of the deciding locations would
-    find them down.
+    Two fields describe addresses that fail only at the locations on one line (a cut):
+
+    `down_for`       for each address that would stay up for some lines, the lines for which it would be down
+    `ignored_cuts`   the addresses that would stay in all answers, because too few locations would find them down
     """
 
     revision: int
@@ -157,8 +163,8 @@ class NameServer:
 class Delegation:
     """Whether a zone is delegated correctly.
 
-    `parent` lists the name servers in the parent zone, and `own` lists the name servers in the zone itself. `servers`
-    has the state of each.
+    `parent` lists the name servers according to the parent zone, and `own` according to the zone itself. `servers` has
+    the state of each name server.
     """
 
     zone: str
@@ -196,8 +202,9 @@ class MoveCheck:
 class ParentDs:
     """The DS records of a zone at its parent: the data of each, and their TTL.
 
-    `in_order` says that validating resolvers accept the zone's answers, with or without DS records. `next` is the
-    operator's next step as a sentence, and `next_reason` as data. Both are None if no server of the parent answered.
+    `in_order` says whether validating resolvers accept the zone's answers, which they also do without DS records.
+    `next` is the operator's next step as a sentence, and `next_reason` is the same step as data. Both are None if no
+    server of the parent answered.
     `move` is only for a zone that moves from or to another provider.
     """
 

@@ -49,7 +49,7 @@ class DocumentChange:
 class RecordChange:
     """The data and TTL of a record set before and after a change.
 
-    With `steered`, clients get neither the old nor the new data, because an access domain answers instead.
+    If `steered` is true, clients get neither the old nor the new data, because an access domain answers instead.
     """
 
     name: str
@@ -69,8 +69,9 @@ class ZoneChange:
     `deleted`, `added` and `changed` count record sets. `records` lists these sets, the deleted ones first, up to 1,000
     for all zones together.
 
-    `dnssec` is true if signing begins, false if it ends, and otherwise null. Either affects all `record_sets`. With
-    `transferred`, the records will come from other primary servers, so they are not known yet.
+    `dnssec` is true if signing begins, false if it ends, and otherwise null. Both changes affect all record sets of the
+    zone, and `record_sets` is their number. If `transferred` is true, the records will come from other primary servers,
+    so they are not known yet.
     """
 
     zone: str
@@ -90,7 +91,7 @@ class Plan:
     `answers` has the changed answers of access domains, and `zones` has the changes of all other answers. `traffic` has
     the addresses and pools that get more or fewer queries.
 
-    `answers_when_up` would change later, if servers that are down pass their changed health checks.
+    `answers_when_up` has the answers that would change later, if servers that are down pass their changed checks.
 
     `warnings` report valid but unusual settings in the changed objects. `warning_reasons` has these warnings as data.
     """
@@ -110,7 +111,7 @@ class Plan:
 
 @dataclass(frozen=True)
 class ApplyResult:
-    """The result of a change, and its revision; `published` says that the engine answers from it.
+    """The result of a change, and the new revision. `published` says whether the node answers from that revision.
 
     `warnings` report valid but unusual settings in the changed objects. `warning_reasons` has these warnings as data.
     """
@@ -127,7 +128,10 @@ class ApplyResult:
 
 @dataclass(frozen=True)
 class RecordedChange:
-    """An object before and after a write; None if it did not exist. Both are empty if the reader may not see them."""
+    """An object before and after a write.
+
+    `before` is None for a created object, and `after` for a deleted one. Both are empty if the token may not read it.
+    """
 
     kind: str
     key: str
@@ -139,7 +143,7 @@ class RecordedChange:
 class HistoryEntry:
     """One write: who, when (seconds since the epoch), why, and each object before and after.
 
-    `left_out` is the number of changes beyond the requested limit.
+    `left_out` is the number of changes that are not listed, because the request limited their number.
     """
 
     revision: int
@@ -161,7 +165,7 @@ class Referrer:
 
 @dataclass(frozen=True)
 class References:
-    """All objects that depend on an object: direct references first, then references to these, and so on."""
+    """All objects that depend on an object: first the objects that refer to it, then their referrers, and so on."""
 
     kind: str
     key: str
@@ -186,7 +190,7 @@ class Released:
 
 @dataclass(frozen=True)
 class Rolled:
-    """The revision of the new secret."""
+    """The revision in which the secret of DNS cookies was replaced."""
 
     revision: int
 
@@ -195,7 +199,8 @@ class Rolled:
 class Retransferred:
     """The result of a zone transfer: the serial and the number of record sets that a primary server has sent.
 
-    `serial_before` is the previous serial, or null if the zone had no records. `changed` says whether they changed.
+    `serial_before` is the previous serial, or null if the zone had no records. `changed` says whether the transfer
+    changed the zone.
     """
 
     zone: str

@@ -16,7 +16,8 @@ class LayerValue:
     """What one layer of the line table contains for a client, and for all addresses from `first` to `last`.
 
     `says` has the layer's value for each field: carrier, province, country, cloud and search, or line for custom lines.
-    `holds` lists the fields in which that value is used. `words` is the text in the source of the layer.
+    `holds` lists the fields in which no higher layer has replaced that value. `words` is the original text in the file
+    that the layer comes from.
     """
 
     layer: str
@@ -29,9 +30,10 @@ class LayerValue:
 
 @dataclass(frozen=True)
 class ClientLines:
-    """The lines of a client, best first. All addresses from `first` to `last` have the same lines.
+    """The lines of a client, the most specific first. All addresses from `first` to `last` have the same lines.
 
-    `known` has the resulting value of each field, and `layers` has the values of every layer, the top one first.
+    `known` has the value of each field after all layers are combined. `layers` has the values of every layer, the top
+    layer first.
     """
 
     address: str
@@ -46,11 +48,14 @@ class ClientLines:
 class JobStatus:
     """The state of a job on the line table.
 
-    `state` is running, done, refused (by the safety checks, for the reasons in `faults`) or failed (with `error`).
-    `began` and `ended` are seconds since the epoch. `version` identifies the resulting table. `format` is the detected
-    format of the file, and `rows` is its number of rows. `moved` describes the clients that move to other lines.
-    `follows` is the number of the table that the result was compared with. With `waits`, this node uses the new table
-    only after the nodes that apply changes first.
+    `state`    running, done, refused (by the safety checks, for the reasons in `faults`) or failed (see `error`)
+    `began`    when the job began, in seconds since the epoch, like `ended`
+    `version`  identifies the resulting table
+    `format`   the detected format of the file
+    `rows`     the number of rows in the file
+    `moved`    describes the clients that move to other lines
+    `follows`  the number of the table that the result was compared with
+    `waits`    whether this node uses the new table only after the nodes that come first in a rollout
     """
 
     id: str
@@ -91,8 +96,8 @@ class LineImpact:
 class DomainImpact:
     """The clients of an access domain that would get other answers.
 
-    `v4` counts IPv4 addresses, and `v6` counts IPv6 /48 networks. The shares (0 to 1) are relative to all clients in
-    either table. `because` describes the largest change.
+    `v4` counts IPv4 addresses, and `v6` counts IPv6 /48 networks. The shares (0 to 1) are relative to all clients that
+    the old or the new table knows. `because` describes the largest change.
     """
 
     access_domain: str
@@ -108,8 +113,8 @@ class DomainImpact:
 class TableImpact:
     """The clients that move to other lines.
 
-    The shares (0 to 1) are relative to all clients in either table. `lines` has the changes by line, the largest first.
-    `access_domains` are the names whose answers change.
+    The shares (0 to 1) are relative to all clients that the old or the new table knows. `lines` has the changes by
+    line, the largest first. `access_domains` are the names whose answers change.
     """
 
     v4_share: float
@@ -143,7 +148,8 @@ class LayerStatus:
 class TableStatus:
     """The line table in use, including custom lines: its layers, the top one first, and its size.
 
-    `made` says how it was built; it is None for the built-in table. `previous` says whether a rollback is possible.
+    `made` says how the table was built, and is None for the built-in table. `previous` says whether a previous table
+    exists, so that a rollback is possible.
     """
 
     version: str
@@ -157,7 +163,7 @@ class TableStatus:
 
 @dataclass(frozen=True)
 class LineCoverage:
-    """The IPv4 addresses, IPv6 /48 networks and prefixes that are on a line, whether or not it is their best line."""
+    """The numbers of IPv4 addresses, IPv6 /48 networks and prefixes on a line, including those on lines below it."""
 
     line: str
     parent: str | None
@@ -187,8 +193,8 @@ class TableCoverage:
 class TestedResolver:
     """A known resolver, tested against the line table.
 
-    `line` is the line that it should be on; empty means no carrier's line. `name` is its operator. `lines` are the
-    lines that the table has for it.
+    `line` is the line that the resolver should be on; it is empty if the resolver should be on no carrier's line.
+    `name` is the resolver's operator. `lines` are the lines that the table has for its address.
     """
 
     address: str
@@ -211,7 +217,7 @@ class Progress:
 
 @dataclass(frozen=True)
 class TableInfo:
-    """How a table was created: kind of job, author, reason, time (seconds since the epoch), and versions.
+    """How a table was created: the kind of job (`act`), its author, its reason, and its time (seconds since the epoch).
 
     `layers` are the names of the imported layers, the oldest first.
     """
@@ -229,7 +235,7 @@ class TableInfo:
 class CatalogueLine:
     """A line that pools may serve, built-in or custom.
 
-    `aliases` are other codes for it. `matched` says whether the line table has clients on it.
+    `aliases` are other codes for the line. `matched` says whether the line table has clients on the line.
 
     Lines within a carrier, such as Telecom in Guangdong, have `known`: the share (0 to 1) of the carrier's IPv4
     addresses whose province is known. The other addresses match only the carrier's line.
@@ -256,8 +262,9 @@ class Used:
 class FieldAgreement:
     """How well a file agrees with the line table in one field and one `family` (4 or 6).
 
-    Of the addresses with a value in the file, the table has the same value for `alike`, another value for `otherwise`,
-    and no value for `silent`. The unit is IPv4 addresses or IPv6 /48 networks.
+    Three numbers divide up the addresses that have a value in the file. `alike` counts those with the same value in the
+    table, `otherwise` those with another value, and `silent` those without a value in the table. The unit is IPv4
+    addresses or IPv6 /48 networks.
     """
 
     field: str
@@ -269,7 +276,10 @@ class FieldAgreement:
 
 @dataclass(frozen=True)
 class Difference:
-    """A value in the table (`ours`) that differs in the file (`theirs`), with its size and its largest network."""
+    """Addresses that have the value `ours` in the line table, but `theirs` in the file.
+
+    `size` is their number, in IPv4 addresses or IPv6 /48 networks. `network` is the largest network among them.
+    """
 
     field: str
     family: int
@@ -281,7 +291,7 @@ class Difference:
 
 @dataclass(frozen=True)
 class FileComparison:
-    """Counts by field and family, and the largest differences, the largest first."""
+    """A file compared with the line table: counts for each field and address family, and the largest differences."""
 
     fields: tuple[FieldAgreement, ...]
     differences: tuple[Difference, ...]

@@ -21,8 +21,9 @@ class Logged:
 class LoggedAlert(Logged):
     """An alert, and the contact groups that it was sent to.
 
-    `severity` is warning or critical; a recovery has the severity of its failure. `not_sent` says why the alert was
-    only logged. For a pool, `follows` lists the addresses whose simultaneous alerts are sent instead of this one.
+    `severity` is warning or critical; the alert about a recovery has the severity of the failure. `not_sent` says why
+    the alert was only logged. If a pool's alert is not sent because its addresses have alerts at the same time,
+    `follows` lists these addresses.
     """
 
     event: str
@@ -61,7 +62,7 @@ class LoggedSwitch(Logged):
 
 @dataclass(frozen=True)
 class ChangedAnswers:
-    """A change on one line that `count` access domains have in common; `access_domains` lists the first of them."""
+    """A change on one line that `count` access domains have in common. `access_domains` names the first few."""
 
     line: str
     before: tuple[str, ...]
@@ -76,8 +77,8 @@ class ChangedAnswers:
 class LoggedMoment(Logged):
     """All answers that changed at one time, in `count` access domains.
 
-    `left_out` is the number of rarer `changes` that are not listed. If `is_complete` is false, more answers changed
-    than the log keeps, and all counts are lower bounds.
+    `changes` lists the most frequent changes, and `left_out` is the number of the others. If `is_complete` is false,
+    more answers changed than the log keeps, and all counts are lower bounds.
     """
 
     count: int
@@ -88,7 +89,7 @@ class LoggedMoment(Logged):
 
 @dataclass(frozen=True)
 class LoggedStatus(Logged):
-    """The new status of an address or a pool according to its checks. With `held`, the brake kept the old answers."""
+    """The new status of an address or a pool according to its checks. `held`: the brake kept the old answers."""
 
     health: str
     available: bool

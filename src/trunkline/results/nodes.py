@@ -16,9 +16,9 @@ class NodeRole(StrEnum):
 
 
 class RolloutState(StrEnum):
-    """Whether a node waits because other nodes apply a new revision first.
+    """Whether a node waits with a new revision, because other nodes apply it first.
 
-    The state is "held" if that takes longer than `settings.rollout.wait`.
+    The state changes from "waiting" to "held" if the node waits longer than `settings.rollout.wait`.
     """
 
     CURRENT = "current"
@@ -37,17 +37,17 @@ class Member:
     `table_since`    when its newest line table was selected
     `alerted`        the time of the last event that it sent an alert for
     `rollout`        whether a newer revision or line table waits for other nodes
-    `overrides`      the revision up to which it has applied overrides, which never wait
-    `checked`        the last revision with which it answered correctly, if it applies changes first
+    `overrides`      the revision up to which it has applied overrides; overrides do not wait for a rollout
+    `checked`        the last revision from which it answered correctly, if it is a node that applies changes first
     `table_in_use`   when the line table that it uses was selected
     `table_checked`  when the last line table with which it answered correctly was selected
     `because`        why it does not answer from its newest revision
     `url`            the URL of its API for other nodes; empty if unknown
-    `promotable`     whether its version can become the primary
+    `promotable`     whether its release of trunkline supports becoming the primary
     `asks_to_take_over`  whether it becomes the primary only when the former primary confirms that
-    `process`        a random text that differs between processes
+    `process`        a random text that identifies its process, and changes at a restart
     `notified`       the secondary zones for which it got a NOTIFY, each with the time of the last NOTIFY
-    `schema_digest`  equal for nodes that can read the same fields and values; empty if the node announces nothing
+    `schema_digest`  a digest of the fields and values that it can read; empty if it does not announce them
     """
 
     name: str
@@ -84,8 +84,8 @@ class Promoted:
     """The new primary, and the first revision for which it decides about writes.
 
     `replaced` is the URL of a former primary that could not be reached. It is empty after a planned switch, which loses
-    no write. `silent` lists the other nodes that could not be reached during a forced switch. Writes that only these
-    nodes have are missing.
+    no write. `silent` lists the other nodes that could not be reached during a forced switch. The new primary lacks any
+    writes that only the unreachable nodes have.
     """
 
     name: str

@@ -20,8 +20,8 @@ class CookieStatus:
 class TokenInfo:
     """A token without its secret. Times are seconds since the epoch; `expires` is None if it never expires.
 
-    `place` limits the token to reports for that location. `last_used` is the time of its last request to this node, and
-    `last_address` is where that request came from.
+    `place` limits the token to reports for that location. `last_used` is the time of the last request to this node with
+    the token, and `last_address` is the IP address that the request came from.
     """
 
     name: str
@@ -73,7 +73,8 @@ class MoveStatus:
 class ZoneSigningStatus:
     """Whether a zone is signed, since when, its keys from the oldest to the newest, and the next step.
 
-    `ds_from` is when the parent may have the DS record of the newest key. Times are in seconds since the epoch.
+    `ds_from` is the earliest time at which the parent zone may publish the DS record of the newest key. Times are in
+    seconds since the epoch.
     """
 
     zone: str
@@ -88,7 +89,7 @@ class ZoneSigningStatus:
 
 @dataclass(frozen=True)
 class Retired:
-    """The revision of the change, and when the old key is deleted, in seconds since the epoch."""
+    """The result of retiring a DNSSEC key: the revision, and when the key is deleted (seconds since the epoch)."""
 
     revision: int
     ends: float
@@ -96,7 +97,7 @@ class Retired:
 
 @dataclass(frozen=True)
 class KeyAdded:
-    """The revision of the new key; the zone is signed with it."""
+    """The revision in which a new DNSSEC key was added. The zone is signed with the new key too."""
 
     revision: int
 
@@ -126,7 +127,9 @@ class Permissions:
 
 @dataclass(frozen=True)
 class Holder:
-    """The token of a request: its name, its role, and when it expires (seconds since the epoch; None is never).
+    """The token that a request was made with: its name, its role, and when it expires.
+
+    `expires` is in seconds since the epoch, or None if the token never expires.
 
     `place` limits the token to reports for that location. `permissions` says what the role may do; older nodes do not
     send it.

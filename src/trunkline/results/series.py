@@ -10,7 +10,7 @@ from typing import Literal
 Range = Literal["1h", "24h", "7d", "30d"]
 
 RANGES: Mapping[str, tuple[int, int]] = {"1h": (60, 60), "24h": (300, 288), "7d": (3600, 168), "30d": (14400, 180)}
-"""For each range: the seconds in a step, and the number of steps."""
+"""For each time range that can be requested: the seconds in one step of a series, and the number of steps."""
 
 DEFAULT_RANGE: Range = "24h"
 
@@ -18,7 +18,8 @@ DEFAULT_RANGE: Range = "24h"
 class SeriesKind(StrEnum):
     """What a series shows.
 
-    Queries are per second. Latency is the mean in seconds. Uptime is the share of checks after which an address was up.
+    A series of queries is in queries per second. A series of latency has the mean, in seconds. A series of uptime has
+    the share of checks after which the address was up.
     """
 
     LINE_QUERIES = "line_queries"
@@ -34,7 +35,7 @@ class SeriesKind(StrEnum):
 class Series:
     """The value of each step, the oldest first; null for a step without data.
 
-    `key` is a line, NAME/TYPE, NAME/TYPE/LINE, an address or a pool.
+    `key` is what the series is about: a line, an address, a pool, an access domain as NAME/TYPE, or NAME/TYPE/LINE.
     """
 
     kind: SeriesKind
@@ -44,7 +45,7 @@ class Series:
 
 @dataclass(frozen=True)
 class Day:
-    """The series of one range.
+    """The series for one time range, such as the last 24 hours.
 
     `start` is when the first step began, in seconds since the epoch. Each step takes `step` seconds, and the last one
     is not over yet.

@@ -17,7 +17,7 @@ from trunkline.results.hosts import ResolvedHost
 class LocationReport:
     """The last report of one location on a health check; `since` is None before it has a result.
 
-    `counts` says that the report is current, so that the overall result depends on it.
+    `counts` says whether the report is recent enough to count towards the overall result.
     """
 
     place: str
@@ -32,8 +32,8 @@ class LocationReport:
 class TaskStatus:
     """A health check: one monitor on one address; `since` is None before the first result.
 
-    `places` has the reports of all locations that have sent one, by name. `endpoint` is what the check connects
-    to; None if that is the endpoint of the address.
+    `places` has the reports of all locations that have sent one, sorted by name. `endpoint` is what the check connects
+    to. It is None if the check connects to the address's own endpoint.
     """
 
     monitor: str
@@ -80,7 +80,7 @@ class MonitorStatus:
     """A monitor, and how many of its health checks succeed and fail. The other checks have no result yet.
 
     `health` is "exceptional" if all results are failures, "ok_alert" if some are, and "ok_no_monitor" if there is no
-    result yet. `referrers` are addresses.
+    result yet. `referrers` are the addresses that use the monitor.
     """
 
     name: str
@@ -107,7 +107,7 @@ class UnconfirmedSerial:
 class ZoneStatus:
     """A zone, and the numbers of its record sets and access domains.
 
-    `unconfirmed` are the secondary servers that this node notified of the present serial without success.
+    `unconfirmed` are the secondary servers that have not confirmed this node's NOTIFY about the present serial.
     """
 
     name: str
@@ -119,7 +119,7 @@ class ZoneStatus:
 
 @dataclass(frozen=True)
 class LineHealth:
-    """The health of an address or a pool for one line. A client gets the row of the first of its lines that has one.
+    """The health of an address or a pool for one line. For a client, the first of its lines that has a row applies.
 
     A row such as `telecom+cn_region_xinan` replaces the row of `telecom` for the clients on both lines.
     """
@@ -133,15 +133,15 @@ class LineHealth:
 
 @dataclass(frozen=True)
 class AddressStatus:
-    """An address with its health; `tasks` has the result of each monitor, `referrers` are pools.
+    """An address with its health. `tasks` has the result of each monitor, and `referrers` are the address's pools.
 
-    `held` says that the brake holds its change of status, so answers still use the previous status. `because` then
+    `held` says that the brake holds back a change of the status, so answers still use the previous one. `because` then
     includes the current result of its checks.
 
     `lines` is empty unless the address is up for some lines and down for others. `available` then refers to the line
-    default.
+    `default`.
 
-    `unchecked` says that no location runs one of its checks now, so its health is the last that is known.
+    `unchecked` says that one of the address's checks is not run by any location now, so `health` is the last known.
 
     `hosts` has the IP addresses of a flattened address for each type and line. It is empty for other addresses.
     """
@@ -164,7 +164,7 @@ class AddressStatus:
 
 @dataclass(frozen=True)
 class PoolStatus:
-    """A pool with its health and the names of its addresses; `referrers` are access domains.
+    """A pool with its health and the names of its addresses. `referrers` are the access domains that use the pool.
 
     `on_duty` is the active address of a sequence without preemption; it is None for other policies. `lines` is empty
     unless the pool is up for some lines and down for others.
@@ -201,8 +201,8 @@ class LineStatus:
 class DomainStatus:
     """An access domain with its health and its answer for each line. A disabled access domain has no answers.
 
-    `on_duty` is the active pool of a sequence without preemption; it is None for other policies. `failover` says within
-    how many seconds failures of its addresses are detected, and caches follow.
+    `on_duty` is the active pool of a sequence without preemption; it is None for other policies. `failover` says how
+    many seconds it takes to detect that an address has failed, and how long caches then keep the old answer.
 
     `queries_per_second` is the mean of the last minute at this node. It is None if it was not requested, or if the
     name is not among the 10,000 with the most queries.
@@ -227,7 +227,7 @@ class DomainStatus:
 
 @dataclass(frozen=True)
 class ChangedStatuses:
-    """The rows that may have changed since a given time."""
+    """The rows of the status lists that may have changed since an earlier request."""
 
     addresses: tuple[AddressStatus, ...]
     pools: tuple[PoolStatus, ...]
@@ -257,10 +257,12 @@ class XdpStatus:
 class NodeStatus:
     """The status of the node: whether it is ready, and the revision that it answers from.
 
-    `stale` says that its answers may be outdated. `held` says why the brake holds changes; it is empty if the brake
-    holds none. `problems` are the parts of the node that do not work now. `dns_xdp` has the interfaces that are served
-    through AF_XDP. `dns_proxy` has the addresses for the PROXY protocol, and `dns_proxy_from` the networks that may
-    send to them.
+    `stale`           whether its answers may be outdated
+    `held`            why the brake holds changes; empty if the brake holds none
+    `problems`        the parts of the node that do not work now
+    `dns_xdp`         the interfaces that are served through AF_XDP
+    `dns_proxy`       the addresses on which it listens for the PROXY protocol
+    `dns_proxy_from`  the networks that may send to these addresses
     """
 
     ready: bool
@@ -281,7 +283,7 @@ class NodeStatus:
 
 @dataclass(frozen=True)
 class BrakeStatus:
-    """Whether the brake holds changes: since when, why, and of which addresses.
+    """Whether the brake holds changes: since when, why, and which addresses they concern.
 
     `per_cent` is the share of answers that may change within `window` seconds before an operator must release the
     brake. None means no limit.
@@ -351,9 +353,9 @@ class Answering:
 class Changes:
     """The revision of the newest configuration, and the status of the node.
 
-    `touched` has the rows that may have changed since the ETag in the request, as the lists under `/status` return
-    them. It is null if all rows or more than a hundred may have changed, or if the request wants no rows. Created and
-    deleted objects are not included: they change the revision in `status`.
+    `touched` has the rows that may have changed since the ETag in the request, in the format of the lists under
+    `/status`. It is null if all rows or more than a hundred may have changed, or if the request wants no rows. Created
+    and deleted objects are not included; a client notices them because the revision in `status` changes.
     """
 
     revision: int

@@ -7,15 +7,15 @@ from dataclasses import dataclass, field
 from trunkline.reasons.reason import Reason
 
 NEARLY_FULL = 0.8
-"""The share of its capacity at which an address gets a warning."""
+"""An address gets a warning when its queries reach this share of its capacity."""
 
 
 @dataclass(frozen=True)
 class Load:
     """The queries per second whose answer begins with this address, or with an address from this pool.
 
-    `now` is the current rate. `then` is the rate after a planned change or a simulated failure, and otherwise null.
-    Only an address has a `capacity`. `warning` says that 80 % of the capacity or more are needed.
+    `now` is the current rate. `then` is the projected rate after a planned change or a simulated failure; it is null if
+    nothing is projected. Only an address has a `capacity`. `warning` is set if the rate reaches 80 % of the capacity.
     """
 
     name: str
@@ -43,13 +43,14 @@ class Load:
 
 @dataclass(frozen=True)
 class Loads:
-    """How the current answers divide the queries that this node counted in the last `seconds`, about a minute.
+    """The query rate of each address and pool under the current answers, measured over `seconds` (about 60).
 
     Queries at other nodes are not included. All numbers except `seconds` are queries per second.
 
-    `estimated` queries were counted under one line whose clients get different answers, so they are divided by the size
-    of the clients' networks. `left_out` queries are for access domains beyond the 10,000 with the most queries.
-    `sticky` queries are divided by weight, although each client network gets only one member.
+    `estimated`  the rate from lines whose clients get different answers; it is split among these answers in proportion
+                 to the size of the clients' networks
+    `left_out`   the rate for access domains beyond the 10,000 with the most queries
+    `sticky`     the rate for sticky lists; it is split by weight, although each client network gets only one member
     """
 
     seconds: float = 0.0
@@ -61,7 +62,7 @@ class Loads:
 
     @property
     def notes(self) -> tuple[Reason, ...]:
-        """What the numbers cover."""
+        """Notes for users on what the rates cover, and which of them are estimates."""
         notes = [Reason("traffic_counted", seconds=round(self.seconds))]
         if self.estimated:
             notes.append(Reason("traffic_estimated", rate=rate_text(self.estimated)))
