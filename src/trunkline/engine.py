@@ -37,6 +37,7 @@ CODES = {
     16: "BADVERS",
     23: "BADCOOKIE",
 }
+"""The name of each DNS response code."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,7 +47,7 @@ class Counters:
     by_transport: Mapping[tuple[str, str], int]
     """Responses by transport ("udp", "tcp") and response code ("NOERROR", "NXDOMAIN" …)."""
     silence: Mapping[str, int]
-    """Messages that must not be answered, by transport: too short, or responses themselves."""
+    """By transport: the messages that got no response because they were too short, or were responses themselves."""
     truncated: int
     """Truncated responses: the client retries over TCP."""
     steered: int
@@ -58,9 +59,9 @@ class Counters:
     limited_slipped: int
     """Responses that were truncated by the rate limit."""
     shed: int
-    """Responses that were dropped because a queue of AF_XDP was overloaded: errors, and names that no zone lists."""
+    """Responses that an overloaded queue of AF_XDP dropped. Only errors, and names that no zone lists, are dropped."""
     socket_shed: int
-    """Responses that were dropped because a UDP socket was overloaded: errors, and names that no zone lists."""
+    """Responses that an overloaded UDP socket dropped. Only errors, and names that no zone lists, are dropped."""
     socket_overflowed: int
     """Datagrams that the kernel dropped at a UDP socket, usually because its buffer was full."""
     connections_open: int
@@ -83,7 +84,7 @@ class Counters:
 
     @property
     def queries(self) -> Mapping[str, int]:
-        """Received messages by transport, without failed ones."""
+        """The number of received messages by transport, except those that were lost to an internal error."""
         queries = dict(self.silence)
         for (transport, _), count in self.by_transport.items():
             queries[transport] += count
@@ -128,8 +129,8 @@ class Sample(NamedTuple):
 
 
 Request = _engine.Request
-"""A message over UDP for Python, with the IP address of its client. `respond` sends the response without waiting, and
-raises OSError if that is impossible.
+"""A UDP message that the engine passes to Python, such as a NOTIFY, with the IP address of its client. `respond` sends
+the response without waiting, and raises OSError if that is impossible.
 
 For a signed query, `answer` is the engine's response, which Python has to sign. Otherwise it is empty."""
 
@@ -163,7 +164,7 @@ class ProxyDrops(NamedTuple):
     """One of "untrusted", "no_header" and "bad_header"."""
     times: int
     sender: str | None
-    """The IP address that a recent one came from."""
+    """The IP address that one of the recently dropped messages came from."""
 
 
 class XdpSockets(NamedTuple):
@@ -173,7 +174,7 @@ class XdpSockets(NamedTuple):
     number: int
     """The interface's index."""
     layout: int
-    """The version of the layout of the objects behind the descriptors."""
+    """The version of the data layout behind the descriptors. Another release of the engine may use another one."""
     is_native: bool
     filter: Sequence[int]
     queues: Sequence[Sequence[int]]
@@ -185,7 +186,7 @@ class XdpSockets(NamedTuple):
 
 
 class XdpDestination(NamedTuple):
-    """Where a query must be sent to for AF_XDP to get it: Ethernet address, VLAN (0: none), IP address and port."""
+    """A destination whose queries AF_XDP takes: Ethernet address, VLAN id (0 for none), IP address and port."""
 
     hardware: bytes
     vlan: int
@@ -202,7 +203,7 @@ class XdpState(NamedTuple):
     queues: int
     """The number of queues whose queries this process gets now. If it is 0, all queries go to the ordinary sockets."""
     queries: int
-    """Received messages. `Counters` has them too, as UDP."""
+    """Received messages. `Counters` includes them too, as UDP messages."""
     damaged: int
     """Frames with a wrong length or checksum."""
     overflowed: int
@@ -230,7 +231,7 @@ class Engine:
         """By transport and code: the last count that `counters` returned."""
 
     def publish(self, change: Change, *, whole: bool = False) -> None:
-        """Apply a change to the current snapshot (`whole`: to an empty one) and publish the result.
+        """Apply a change to the current snapshot, or with `whole` to an empty snapshot, and publish the result.
 
         If this raises `SnapshotUnreadable`, nothing changes. Each query is answered from a single snapshot.
         """
@@ -242,13 +243,13 @@ class Engine:
         Raises `SnapshotUnreadable` if it is invalid. An incomplete change at the end is ignored.
         """
         for number, change in enumerate(split_frames(encoded)):
-            is_whole = number == 0
+            is_whole = number == 0  # the first frame is the snapshot, and the others are changes to it
             self._native.publish(change, is_whole)
 
     def answer(self, message: bytes, client: str, *, tcp: bool = False) -> bytes | None:
         """The response to `message` from the IP address `client`; None if it must not be answered.
 
-        It advances rotations like any query, but is not counted.
+        Like any query, this advances the rotation of round robin answers. It is not included in the counters.
         """
         return self._native.answer(message, client, tcp)
 
@@ -260,8 +261,8 @@ class Engine:
         Port 0 chooses a free port. `threads` is the number of UDP threads for each address. Raises `AddressInUse` if
         another process uses an address, and `OSError` for other failures; both say what to do.
 
-        With `proxied` they are proxy addresses: each datagram and each connection must begin with a PROXY header, and
-        come from a network of `trust_proxies`.
+        With `proxied`, the addresses are for proxies: each datagram and each connection must begin with a PROXY header,
+        and come from a network that was passed to `trust_proxies`.
         """
         return self._native.bind(listen, threads, proxied)
 
@@ -328,16 +329,18 @@ class Engine:
         self._native.stop()
 
     def exclude(self, transport: str, code: str) -> None:
-        """Count one response less, because this node itself sent the query."""
+        """Subtract one response from the counters, because this node itself sent the query."""
         self._excluded[transport, code] += 1
 
     def include(self, transport: str, code: int) -> None:
-        """Count a response that Python sent."""
+        """Add a response that Python sent to the counters."""
         if code in CODES:
             self._excluded[transport, CODES[code]] -= 1
 
     def requests_descriptor(self) -> int:
-        """A file descriptor that is readable while requests for Python wait. `ServerOptions.requests` has their kinds.
+        """A file descriptor that is readable while requests wait for Python.
+
+        `ServerOptions.requests` says which kinds of requests go to Python.
 
         It stays open as long as the engine exists.
         """
@@ -346,35 +349,39 @@ class Engine:
     def take_requests(self) -> tuple[list[Request], list[ConnectionRequest]]:
         """Take the requests for Python since the last call: the UDP requests, and the TCP connections.
 
-        At most 64 of each wait, and 64 signed queries. Further requests are lost, and counted in `requests_lost`.
+        At most 64 UDP requests, 64 connections and 64 signed queries can wait. Further requests are lost, and counted
+        in `requests_lost`.
         """
         datagrams, connections = self._native.take_requests()
         return datagrams, [ConnectionRequest(*fields) for fields in connections]
 
     def _corrected_count(self, key: tuple[str, str], count: int) -> int:
-        """The engine's count after `exclude` and `include`. It never decreases, which would look like a restart."""
+        """The engine's count, corrected for `exclude` and `include`.
+
+        The result never decreases, because Prometheus would take that for a restart.
+        """
         self._reported[key] = max(count - self._excluded[key], self._reported.get(key, 0))
         return self._reported[key]
 
     def counters(self) -> Counters:
         """The current sums over all threads."""
-        numbers, udp, tcp = self._native.counters()
-        silence = {transport: numbers.pop(f"silence_{transport}") for transport in TRANSPORTS}
+        other_counters, udp_by_code, tcp_by_code = self._native.counters()
+        silence = {transport: other_counters.pop(f"silence_{transport}") for transport in TRANSPORTS}
         by_transport = {}
-        for transport, counts in zip(TRANSPORTS, (udp, tcp), strict=True):
+        for transport, counts in zip(TRANSPORTS, (udp_by_code, tcp_by_code), strict=True):
             for code, name in CODES.items():
                 by_transport[transport, name] = self._corrected_count((transport, name), counts[code])
-        return Counters(by_transport, silence, **numbers)
+        return Counters(by_transport, silence, **other_counters)
 
     def take_samples(self) -> list[Sample]:
         """Take the queries that were sampled for the query log since the last call.
 
-        At most 1024 wait. Further ones are lost, and counted in `samples_lost`.
+        At most 1024 samples can wait. Further samples are lost, and counted in `samples_lost`.
         """
         samples = []
         for fields in self._native.take_samples():
             sample = Sample(*fields)
-            if sample.line:
+            if sample.line:  # the engine may name a combination of lines, of which the first is logged
                 sample = sample._replace(line=lines_in(sample.line)[0])
             samples.append(sample)
         return samples
@@ -383,7 +390,7 @@ class Engine:
         """The number of queries for steered names by line."""
         sums: dict[str, int] = {}
         for counter, queries in self._native.queries_by_line().items():
-            line = lines_in(counter)[0]
+            line = lines_in(counter)[0]  # a counter for a combination of lines counts for the first of them
             sums[line] = sums.get(line, 0) + queries
         return sums
 
@@ -392,8 +399,8 @@ class Engine:
 
         Counting begins again when the lines of the name change.
         """
-        counted = self._native.queries_by_line_of(name, type_)
-        return None if counted is None else dict(counted)
+        counts = self._native.queries_by_line_of(name, type_)
+        return None if counts is None else dict(counts)
 
     def top_names(self, max_count: int) -> tuple[list[NameCount], int]:
         """The `max_count` most requested steered names, and the number of queries for all other names."""

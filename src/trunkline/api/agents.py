@@ -31,11 +31,14 @@ from trunkline.results.checks import AcceptedReports, LocationStatus
 router = V1Router("agents")
 
 MAX_REPORTED_PROBLEMS = 10
-"""Problems that the error for invalid reports lists. An agent sends thousands of similar reports."""
+"""The most problems that the error for invalid reports lists. An agent sends thousands of similar reports."""
 
 
 def _body() -> Schemas:
-    """The schema of the body for OpenAPI, without references: FastAPI defines only the schemas of responses."""
+    """The OpenAPI schema of the body of POST /reports.
+
+    Its parts are inlined, because FastAPI defines named schemas only for responses.
+    """
     schema = Reports.model_json_schema()
     definitions = schema.pop("$defs")
     schema["properties"]["reports"]["items"] = definitions["CheckReport"]
@@ -51,8 +54,8 @@ async def read_assignments(
     place: Annotated[str, Query(description="the name of a location", examples=["beijing-telecom"])],
     wait: Wait = 0,
 ) -> Response:
-    """The ETag covers the assignments. With it in `If-None-Match`, the response waits until they change, or is
-    304 after `wait` seconds. The last reports of the location are included, but not part of the ETag."""
+    """If `If-None-Match` has the ETag of the current assignments, the response is delayed until they change, or is 304
+    after `wait` seconds. The response includes the last reports of the location, but the ETag does not cover them."""
     require_location(caller, place)
     clock = asyncio.get_running_loop().time
     deadline = clock() + wait
@@ -90,7 +93,7 @@ async def take_reports(request: Request, node: ThisNode, caller: Caller) -> Acce
 
 @router.add("GET /status/places", VIEWERS, "The status of every location", **list_of(LocationStatus))
 async def read_places(request: Request, node: ThisNode, selection: Annotated[Page, Depends()]) -> Response:
-    """How many checks each location runs, when it last sent anything, and whether it is silent: it has checks, but no
-    current report."""
+    """How many checks each location runs, when it last sent anything, and whether it is silent. A location is silent if
+    it has checks, but no current report."""
     locations = location_statuses(node)
     return page(request, selection, sorted(locations), lambda name: encode(locations[name], LocationStatus))

@@ -29,8 +29,8 @@ from trunkline.results.status import StatusCount
 from trunkline.runtime.memory import Latest
 
 MAX_DOMAINS = 10_000
-"""Up to this many access domains, each has its own series. Above that, only those that are down and those with the most
-queries have one, unless all are requested. The reason is that Prometheus waits only ten seconds for a response."""
+"""Up to this many access domains, each has its own series. With more, only the unavailable ones and the busiest ones
+have series, unless the request asks for all. The reason is that Prometheus waits only ten seconds for a response."""
 
 FLOAT_EXACT_LIMIT = 2**53
 """Whole numbers below this limit are exact in a float."""
@@ -48,11 +48,14 @@ class Metrics:
         self._status = Latest[StatusText]()
 
     def text(self, *, all_domains: bool = False) -> bytes:
-        """The current values in the text format of Prometheus. `all_domains`: see MAX_DOMAINS. Thread-safe."""
+        """The current values in the text format of Prometheus. Any thread may call this.
+
+        With `all_domains`, every access domain has series, even if there are more than MAX_DOMAINS.
+        """
         published = self._node.publisher.published
         statuses = published.availability
         config = published.compiled.config
-        status_inputs = (
+        status_inputs = (  # the text of the status metrics is reused while these stay the same
             statuses.addresses,
             statuses.pools,
             config.access_domains,
@@ -68,7 +71,10 @@ class Metrics:
 
 @dataclass(frozen=True, eq=False)
 class _CurrentMetrics(Collector):
-    """Reads only values that are replaced as a whole, so that any thread may collect."""
+    """The metrics that are computed for each request.
+
+    It reads only values that the node replaces as a whole and never modifies, so any thread may collect them.
+    """
 
     node: Node
     members: Members
@@ -203,7 +209,8 @@ class _CurrentMetrics(Collector):
         if len(config.access_domains) > MAX_DOMAINS and not self.all_domains:
             busiest = (f"{domain.name}/{domain.type}" for domain in counts.access_domains if domain.queries)
             keys = dict.fromkeys([*busiest, *self.status.down[:MAX_DOMAINS]])
-        domains = [config.access_domains[key] for key in keys if key in config.access_domains and key in statuses]
+        known_keys = [key for key in keys if key in config.access_domains and key in statuses]
+        domains = [config.access_domains[key] for key in known_keys]
         enabled = {(domain.name, domain.type): domain.enabled for domain in domains}
         help_text = "1 if it is enabled, and so replaces the zone's records."
         yield gauge("access_domain_enabled", help_text, enabled, "name", "type")
@@ -213,7 +220,7 @@ class _CurrentMetrics(Collector):
 
 
 Values = float | Mapping[Any, float]
-"""A single value for a metric without labels. Otherwise a mapping to values, from a label or a tuple of labels."""
+"""The value of a metric without labels, or else the values by label value (a tuple if there are several labels)."""
 
 
 def gauge(name: str, help_text: str, values: Values, *labels: str) -> Metric:
@@ -236,10 +243,10 @@ def _with_values(family: GaugeMetricFamily | CounterMetricFamily, values: Values
 
 @dataclass(frozen=True, slots=True)
 class StatusText:
-    """The metrics of statuses, and what other metrics need of them."""
+    """The text of the status metrics, and the statuses of access domains, which other metrics need too."""
 
     text: bytes
-    """Thousands of lines that seldom change."""
+    """Thousands of lines in the format of Prometheus. They are cached, because they seldom change."""
     domains: Mapping[str, Status]
     """The status of each access domain by key."""
     down: Sequence[str]
@@ -271,9 +278,9 @@ class _StatusMetrics(Collector):
         up = {name: status.available for name, status in statuses.addresses.items()}
         yield gauge("address_up", "1 if the address is available.", up, "address")
         by_line = {
-            (name, line): on_line.available
+            (name, line): line_status.available
             for name, status in statuses.addresses.items()
-            for line, on_line in status.lines
+            for line, line_status in status.lines
         }
         help_text = "1 if the address is available for clients on the line; only while its health differs by line."
         yield gauge("address_up_for_line", help_text, by_line, "address", "line")
@@ -292,7 +299,7 @@ class _StatusMetrics(Collector):
 
 
 def _in_service(name: str, config: Config) -> bool:
-    """Whether operators want this address to answer. Only then is its failure worth an alert."""
+    """Whether operators want this address in answers. Only then is its failure worth an alert."""
     address = config.addresses[name]
     override = config.overrides.get(name)
     if address.mode == "manual" and override is None:

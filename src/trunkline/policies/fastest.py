@@ -11,15 +11,18 @@ from trunkline.reasons.reason import Reason
 
 def _pick(members: Members, context: PolicyInput) -> Picked:
     ranks = {name: rank for rank, name in enumerate(context.order)}
-    ordered = sorted(members, key=lambda member: ranks.get(member.name, len(ranks)))
-    first = available(ordered)[0]
-    chosen = next((member for member in available(ordered) if member.name == context.active), first)
-    if chosen is not first:
-        reason = Reason("stays_active", name=chosen.name, other=first.name)
+    unmeasured_rank = len(ranks)
+    by_speed = sorted(members, key=lambda member: ranks.get(member.name, unmeasured_rank))
+    candidates = available(by_speed)
+    fastest = candidates[0]
+    chosen = next((member for member in candidates if member.name == context.active), fastest)
+    if chosen is not fastest:
+        reason = Reason("stays_active", name=chosen.name, other=fastest.name)
     else:
         reason = Reason("fastest" if chosen.name in ranks else "not_measured", name=chosen.name, line=context.line)
-    skipped = ordered[: ordered.index(first)]
-    return Picked(Draw.ALL, (chosen,), "fastest", (*unavailable(skipped), reason), context.line)
+    skipped = by_speed[: by_speed.index(fastest)]
+    steps = (*unavailable(skipped), reason)
+    return Picked(Draw.ALL, (chosen,), rule="fastest", steps=steps, line=context.line)
 
 
 POLICY = Policy(

@@ -15,18 +15,20 @@ from trunkline.reasons.reason import Reason, several
 
 
 class Draw(IntEnum):
-    """What a query gets from the chosen members: all in the same order, all in rotated order, or one by weight.
-
-    STICKY is one by weight too, but always the same for a client network. FAIL and EMPTY have no members: the answer is
-    SERVFAIL, or NODATA even if the zone has records of that name and type.
-    """
+    """What a query gets from the members that a policy has chosen."""
 
     ALL = 0
+    """All members, always in the same order."""
     ROTATE = 1
+    """All members, in an order that is rotated from answer to answer."""
     WEIGHT = 2
+    """One member, drawn at random in proportion to its weight."""
     FAIL = 3
+    """No member: the answer is SERVFAIL."""
     STICKY = 4
+    """One member by weight, but always the same one for a client network."""
     EMPTY = 5
+    """No member: the answer is NODATA, even if the zone has records of that name and type."""
 
     @property
     def is_weighted(self) -> bool:
@@ -58,58 +60,55 @@ Members = Sequence[Member]
 
 
 class PolicyInput(NamedTuple):
-    """The input of a policy besides the members.
-
-    line    the client's most specific line that a member is on; None if there is none or the policy ignores lines
-    active  the stored active member, if the list does not preempt
-    wider   the lines that contain `line` and may be used instead of it, the most specific first
-    order   the names of the members with a measured time from `line`, the fastest first
-    sticky  a client network must always get the same member
-    """
+    """The input of a policy besides the members."""
 
     line: str | None = None
+    """The most specific of the client's lines that has a member. None if none has, or if the policy ignores lines."""
     active: str | None = None
+    """The name of the member that was chosen last, if the list keeps it while it is available (no preemption)."""
     wider: Sequence[str] = ()
+    """The lines that contain `line` and may be used instead of it, the most specific first."""
     order: Sequence[str] = ()
+    """The names of the members that have a measured time from `line`, the fastest first."""
     sticky: bool = False
+    """Whether a client network must always get the same member."""
 
 
 class Picked(NamedTuple):
-    """The members that a policy has chosen, the rule that decided, and the steps of the explanation.
-
-    `line` is the client's line that decided, if any. `served` is the line of the chosen members. It differs from `line`
-    if the members on `line` are not available.
-    """
+    """The members that a policy has chosen, and why."""
 
     draw: Draw
     members: tuple[Member, ...]
     rule: str
+    """The code of the rule that decided, as the API returns it."""
     steps: tuple[Reason, ...]
+    """The steps of the explanation."""
     line: str | None = None
+    """The client's line that decided, if any."""
     served: str | None = None
+    """The line of the chosen members. It differs from `line` if the members on `line` are not available."""
 
 
 @dataclass(frozen=True, slots=True)
 class Policy:
-    """A policy for pools and addresses. `pick` chooses members.
-
-    by_line       it depends on the client's line
-    by_weight     it depends on the weights of the members
-    by_time       it depends on the times that locations measure
-    several       an answer can have several members, so addresses and domain names cannot be mixed
-    keeps_active  with sequence_mode non_preemptive, the active member stays active as long as it is available
-    can_stick     with sticky, a client network always gets the same member
-    """
+    """A policy for pools and addresses."""
 
     name: str
     summary: str
     pick: Callable[[Members, PolicyInput], Picked]
+    """The function that chooses members."""
     by_line: bool = False
+    """Whether the choice depends on the client's line."""
     by_weight: bool = False
+    """Whether the choice depends on the weights of the members."""
     by_time: bool = False
+    """Whether the choice depends on the times that locations measure."""
     several: bool = False
+    """Whether an answer can have several members. If so, a list cannot mix IP addresses and domain names."""
     keeps_active: bool = False
+    """Whether it supports `sequence_mode: non_preemptive`: the active member stays as long as it is available."""
     can_stick: bool = False
+    """Whether it supports `sticky`: a client network always gets the same member."""
 
 
 def available(members: Members) -> tuple[Member, ...]:
@@ -118,13 +117,13 @@ def available(members: Members) -> tuple[Member, ...]:
 
 
 def unavailable(members: Members) -> tuple[Reason, ...]:
-    """The step that says which members are down, and why. Empty if all are available."""
+    """The step of an explanation that says which members are down, and why. The tuple is empty if none is down."""
     down = [(member.name, member.down) for member in members if member.down]
     return (down_reason(members[0].kind, down),) if down else ()
 
 
 def selected(member: Member) -> Reason:
-    """The step that says which member was chosen."""
+    """The step of an explanation that says which member was chosen."""
     return Reason("selected", name=member.name)
 
 

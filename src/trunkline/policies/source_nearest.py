@@ -25,39 +25,44 @@ def _pick(members: Members, context: PolicyInput) -> Picked:
     """Chooses on the client's most specific configured line, or by the fallback rules."""
     if context.line is None:
         first = available(members)[0]
-        return Picked(Draw.ALL, (first,), "Q3", (Reason("no_line_matches"), Reason("first_available", name=first.name)))
-    on_line = _on(context.line, members)
-    for index, member in enumerate(on_line):
+        no_line_steps = (Reason("no_line_matches"), Reason("first_available", name=first.name))
+        return Picked(Draw.ALL, (first,), rule="Q3", steps=no_line_steps)
+    line_members = _members_on(context.line, members)
+    for index, member in enumerate(line_members):
         if member.available:
-            skipped = unavailable(on_line[:index]) if index else ()
-            steps = _line(context.line), *skipped, selected(member)
-            return Picked(Draw.ALL, (member,), "source_nearest", steps, context.line, context.line)
-    return _fallback(unavailable(on_line), context.line, members, context.wider)
+            skipped = unavailable(line_members[:index]) if index else ()
+            steps = _line_step(context.line), *skipped, selected(member)
+            served_line = context.line
+            return Picked(Draw.ALL, (member,), "source_nearest", steps, context.line, served_line)
+    return _fallback(unavailable(line_members), context.line, members, context.wider)
 
 
-def _fallback(down: tuple[Reason, ...], matched: str, members: Members, wider: Sequence[str]) -> Picked:
-    """Tries wider lines if they are permitted, then the default line (F1), then the smallest serial (Q2)."""
+def _fallback(down_steps: tuple[Reason, ...], client_line: str, members: Members, wider: Sequence[str]) -> Picked:
+    """Chooses a member when none is available on the client's line.
+
+    It tries the permitted wider lines, then the line `default` (the rule F1), and then takes the available member with
+    the smallest serial (the rule Q2).
+    """
     for line in wider:
-        up = available(_on(line, members))
+        up = available(_members_on(line, members))
         if up and line != DEFAULT:
-            steps = *down, _line(line), selected(up[0])
-            return Picked(Draw.ALL, up[:1], "parent_line", steps, matched, line)
-    if up := available(_on(DEFAULT, members)):
-        steps = *down, _line(DEFAULT), selected(up[0])
-        return Picked(Draw.ALL, up[:1], "F1", steps, matched, DEFAULT)
+            steps = *down_steps, _line_step(line), selected(up[0])
+            return Picked(Draw.ALL, (up[0],), "parent_line", steps, line=client_line, served=line)
+    if up := available(_members_on(DEFAULT, members)):
+        steps = *down_steps, _line_step(DEFAULT), selected(up[0])
+        return Picked(Draw.ALL, (up[0],), "F1", steps, line=client_line, served=DEFAULT)
     first = available(members)[0]
-    default_steps = () if matched == DEFAULT else (Reason("default_line_unavailable"),)
-    return Picked(
-        Draw.ALL, (first,), "Q2", (*down, *default_steps, Reason("first_available", name=first.name)), matched
-    )
+    default_steps = () if client_line == DEFAULT else (Reason("default_line_unavailable"),)
+    last_resort_steps = (*down_steps, *default_steps, Reason("first_available", name=first.name))
+    return Picked(Draw.ALL, (first,), "Q2", last_resort_steps, line=client_line)
 
 
-def _on(line: str, members: Members) -> list[Member]:
+def _members_on(line: str, members: Members) -> list[Member]:
     return [member for member in members if line in member.lines]
 
 
 @lru_cache(1000)
-def _line(line: str) -> Reason:
+def _line_step(line: str) -> Reason:
     """The step of the explanation that names a line."""
     return Reason("default_line") if line == DEFAULT else Reason("line", line=line)
 

@@ -51,19 +51,20 @@ def run(
     *,
     answering: bool,
 ) -> None:
-    """Runs the node until it stops. `answering`: the engine answers from the saved snapshot already."""
+    """Runs the node until it stops. `answering` says that the engine already answers from the saved snapshot."""
     set_up_logs(settings.log_format)
     tune_gc()
     favor_event_loop()
     if not settings.insecure and (warning := plain_http_warning((settings.follow, settings.advertise))):
         log.warning(warning)
 
-    sockets = HttpSockets(http, https, Certificate(settings.tls) if settings.tls else None, metrics)
+    certificate = Certificate(settings.tls) if settings.tls else None
+    sockets = HttpSockets(plain=http, secure=https, certificate=certificate, metrics=metrics)
 
     async def run_server() -> None:
         node = _create_node(settings, engine, takes_over=inherited is not None, answering=answering)
         node.dns = dns
-        node.dns_proxy = tuple((sockets.host, sockets.port) for sockets in engine.sockets(proxied=True))
+        node.dns_proxy = tuple((bound.host, bound.port) for bound in engine.sockets(proxied=True))
         node.trusted_proxies = tuple(map(str, settings.dns_proxy.networks))
         node.known_addresses = known_addresses(settings.transfer_source, dns)
         url = local_url(http.getsockname())
@@ -118,7 +119,10 @@ def _console_url(settings: Settings) -> str:
 
 
 def _share(settings: Settings, url: str) -> Share:
-    """How the node shares its documents with other nodes, if there are any. This machine reaches it at `url`."""
+    """Chooses how the node shares its documents with other nodes: through etcd, or as a primary or replica.
+
+    `url` is the node's URL for clients on this machine.
+    """
     if settings.store:
         secret = local_secret(settings.state / TOKEN)
         return partial(Mesh, url=settings.advertise or url, secret=secret)
@@ -133,7 +137,7 @@ def _share(settings: Settings, url: str) -> Share:
 
 
 def _url_for_others(url: str, follow: str) -> str:
-    """The URL that other nodes can use, or an empty text. A loopback URL is of use only to nodes on this machine."""
+    """The URL to announce to other nodes, or "". A loopback `url` is announced only if `follow` is local too."""
     return url if not is_local(url) or is_local(follow) else ""
 
 

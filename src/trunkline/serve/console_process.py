@@ -24,7 +24,7 @@ STOP_TIMEOUT = 5.0
 async def console_running(
     listen: tuple[str, int] | None, url: str, state: Path, log_format: str, tls: TlsFiles | None = None
 ) -> AsyncIterator[None]:
-    """Runs a console at the address `listen`, if there is one, until the block ends. `url` is the node's API."""
+    """Runs a console at the address `listen` until the block ends; none if `listen` is None. `url` is the node's."""
     if listen is None:
         yield
         return
@@ -34,13 +34,13 @@ async def console_running(
         if tls.client_ca:
             options += ["--tls-client-ca", str(tls.client_ca)]
     command = [sys.executable, "-m", "trunkline", "console", "--child", *options]
-    running = asyncio.create_task(restart_on_error(lambda: _run(command), "the process of the console"))
+    console_task = asyncio.create_task(restart_on_error(lambda: _run(command), "the process of the console"))
     try:
         yield
     finally:
-        running.cancel()
+        console_task.cancel()
         with suppress(asyncio.CancelledError):
-            await running
+            await console_task
 
 
 async def _run(command: Sequence[str]) -> None:

@@ -1,5 +1,5 @@
-"""The HTTP server of a node: uvicorn, except that the process handles signals and stops the server. Connections are
-limited, because health checks need file descriptors too."""
+"""The HTTP server of a node. It is uvicorn with two changes: the node's process handles signals and stops the server,
+and the number of connections is limited, because health checks need file descriptors too."""
 
 from __future__ import annotations
 
@@ -23,22 +23,23 @@ from trunkline.api.errors import ErrorBody, error_body
 from trunkline.runtime.tls import Certificate
 from trunkline.serve.listening import BACKLOG
 
-_DESCRIPTORS, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
+_DESCRIPTOR_LIMIT, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
 
-MAX_CONNECTIONS = min(256, _DESCRIPTORS // 4) if _DESCRIPTORS > 0 else 256
-"""Simultaneous connections: a quarter of the usual 1,024 file descriptors, so that enough remain for health checks."""
+MAX_CONNECTIONS = min(256, _DESCRIPTOR_LIMIT // 4) if _DESCRIPTOR_LIMIT > 0 else 256
+"""The most simultaneous connections: a quarter of the process's file descriptors (usually 1,024), and at most 256. This
+leaves enough descriptors for health checks."""
 
 IDLE_TIMEOUT = 10.0
 """Seconds for a client to send the headers of a request, or to read more of a response. uvicorn alone has no limit."""
 
 DRAIN_TIMEOUT = 2
-"""Seconds that running HTTP requests have to end when the node stops."""
+"""Seconds that running HTTP requests get to finish when the node stops."""
 
 
 @dataclass(frozen=True, slots=True)
 class HttpSockets:
-    """Where the API listens: plain HTTP, and HTTPS if there is a certificate. `metrics` is for metrics and health
-    alone."""
+    """The listening sockets: the API over plain HTTP, the API over HTTPS if there is a certificate, and an optional
+    socket that serves only metrics and health."""
 
     plain: socket.socket
     secure: socket.socket | None = None
@@ -66,37 +67,38 @@ def _config(app: FastAPI) -> uvicorn.Config:
 
 
 class HttpServer(uvicorn.Server):
-    """A uvicorn server that leaves signals to the process, which has more to stop than HTTP."""
+    """A uvicorn server that does not handle signals. The process does, because it has more to stop than HTTP."""
 
     def __init__(self, app: FastAPI, sockets: HttpSockets) -> None:
         super().__init__(_config(app))
         self.stopping: asyncio.Event = app.state.stopping
         self._sockets = sockets
-        self._metrics = _config(create_metrics_app(app)) if sockets.metrics else None
+        self._metrics_config = _config(create_metrics_app(app)) if sockets.metrics else None
 
     async def startup(self, sockets: list[socket.socket] | None = None) -> None:
         """Listens on all sockets. uvicorn alone would use the same application and TLS settings for all of them."""
         await super().startup([self._sockets.plain])
         if self._sockets.secure and self._sockets.certificate:
             await self._listen(self._sockets.secure, self.config, self._sockets.certificate.context)
-        if self._sockets.metrics and self._metrics:
-            self._metrics.load()
-            await self._listen(self._sockets.metrics, self._metrics)
+        if self._sockets.metrics and self._metrics_config:
+            self._metrics_config.load()
+            await self._listen(self._sockets.metrics, self._metrics_config)
 
     async def _listen(self, listener: socket.socket, config: uvicorn.Config, tls: ssl.SSLContext | None = None) -> None:
-        create = partial(Connection, config=config, server_state=self.server_state, app_state={})
+        create_connection = partial(Connection, config=config, server_state=self.server_state, app_state={})
         loop = asyncio.get_running_loop()
-        self.servers.append(await loop.create_server(create, sock=listener, ssl=tls, backlog=BACKLOG))
+        self.servers.append(await loop.create_server(create_connection, sock=listener, ssl=tls, backlog=BACKLOG))
 
     def stop(self) -> None:
         """Accepts no more connections, and lets `serve` return when the running requests have ended."""
         self.should_exit = True
-        for listening in getattr(self, "servers", ()):  # uvicorn looks at `should_exit` only ten times a second
-            listening.close()
+        # uvicorn checks `should_exit` only ten times a second, and would accept connections until then.
+        for server in getattr(self, "servers", ()):
+            server.close()
         self.stopping.set()
 
     def close_connections(self) -> None:
-        """Closes every connection that is left; clients connect again, to the new process."""
+        """Closes all remaining connections, so that their clients reconnect and reach the new process."""
         for connection in list(self.server_state.connections):
             if connection.transport:
                 connection.transport.abort()
@@ -123,7 +125,8 @@ class Connection(H11Protocol):
             idle = [other for other in open_connections if other is not self and other.is_idle]
             longest_idle = min(idle, key=lambda other: other.idle_since, default=self)
             longest_idle.transport.abort()
-        self.loop.call_later(IDLE_TIMEOUT, self._check_progress, None, True, 0)
+        first_check = partial(self._check_progress, former_request=None, was_answered=True, former_unsent=0)
+        self.loop.call_later(IDLE_TIMEOUT, first_check)
 
     def send_400_response(self, msg: str) -> None:
         """Reports malformed HTTP in the JSON format of all errors."""
@@ -159,8 +162,8 @@ class Connection(H11Protocol):
     ) -> None:
         """Closes the connection if nothing has happened since the previous check.
 
-        The arguments describe that check: the connection's request, whether the request had its response, and the
-        number of bytes that were not sent yet.
+        The arguments are the state at the previous check: the connection's request, whether that request had its
+        response, and the number of bytes that were not sent yet.
         """
         if self.is_gone:
             return

@@ -56,24 +56,23 @@ IEEE_802_1Q = b"\x81\x00"
 
 @dataclass(frozen=True, slots=True)
 class Link:
-    """An interface. `hardware` is its Ethernet address, empty if it has none.
-
-    `master` is the index of the bond or bridge that it is part of. For a VLAN interface, `vlan` is the VLAN id and
-    `parent` the index of the interface that carries its frames. Each of the three is 0 if there is none.
-
-    `kind` is the type of a virtual interface, such as "bond", and empty for a network card. `has_filter` says whether
-    an XDP program is attached.
-    """
+    """A network interface."""
 
     index: int
     name: str
     hardware: bytes
+    """Its Ethernet address; empty if it has none."""
     mtu: int
     has_filter: bool = False
+    """Whether an XDP program is attached."""
     master: int = 0
+    """The index of the bond or bridge that it is part of, or 0."""
     parent: int = 0
+    """For a VLAN interface, the index of the interface that carries its frames; otherwise 0."""
     vlan: int = 0
+    """For a VLAN interface, the VLAN id; otherwise 0."""
     kind: str = ""
+    """The type of a virtual interface, such as "bond"; empty for a network card."""
     is_up: bool = True
 
 
@@ -88,14 +87,14 @@ def read_link(message: bytes) -> Link:
     attributes = _attributes(message[_LINK.size :])
     details = _attributes(attributes.get(IFLA_LINKINFO, b""))
     kind = details.get(IFLA_INFO_KIND, b"").rstrip(b"\0").decode()
-    is_vlan = kind == "vlan" and IFLA_LINK_NETNSID not in attributes
+    is_vlan = kind == "vlan" and IFLA_LINK_NETNSID not in attributes  # with that, its parent is in another namespace
     vlan = _attributes(details.get(IFLA_INFO_DATA, b"")) if is_vlan else {}
     xdp = _attributes(attributes.get(IFLA_XDP, b""))
     return Link(
-        index,
-        os.fsdecode(attributes[IFLA_IFNAME].rstrip(b"\0")),
-        attributes.get(IFLA_ADDRESS, b"") if hardware_type == ARPHRD_ETHER else b"",
-        _number(attributes, IFLA_MTU),
+        index=index,
+        name=os.fsdecode(attributes[IFLA_IFNAME].rstrip(b"\0")),
+        hardware=attributes.get(IFLA_ADDRESS, b"") if hardware_type == ARPHRD_ETHER else b"",
+        mtu=_number(attributes, IFLA_MTU),
         has_filter=bool(_number(xdp, IFLA_XDP_ATTACHED)),
         master=_number(attributes, IFLA_MASTER),
         parent=_number(attributes, IFLA_LINK) if is_vlan else 0,
@@ -106,7 +105,7 @@ def read_link(message: bytes) -> Link:
 
 
 def usable_addresses() -> list[IPv4Address | IPv6Address]:
-    """The addresses of all interfaces, except those whose duplicate address detection has failed or not ended."""
+    """The IP addresses of all interfaces, except those whose duplicate address detection failed or is still running."""
     addresses = []
     for message in _request_all(RTM_GETADDR, _ADDRESS.size):
         (flags,) = _ADDRESS.unpack_from(message)
@@ -126,18 +125,19 @@ def changes() -> socket.socket:
 
 def queues(name: str) -> int:
     """The number of the interface's queues that both receive and send."""
-    *_, receiving, sending, _, combined = _ethtool(name, ETHTOOL_GCHANNELS, numbers=8)
+    # struct ethtool_channels has four maximums, and then the current numbers of queues.
+    *_maximums, receiving, sending, _other, combined = _ethtool(name, ETHTOOL_GCHANNELS, numbers=8)
     return max(1, combined + min(receiving, sending))
 
 
 def removes_vlan_tags(name: str) -> bool:
-    """Whether the interface removes tags from frames before a filter sees them."""
+    """Whether the interface removes VLAN tags from frames before an XDP program sees them."""
     (flags,) = _ethtool(name, ETHTOOL_GFLAGS, numbers=1)
     return bool(flags & ETH_FLAG_RXVLAN)
 
 
 def _ethtool(name: str, command: int, numbers: int) -> list[int]:
-    """The numbers that an ethtool command returns; zeros if the driver does not have the command."""
+    """Runs an ethtool command that returns `numbers` 32-bit values. Returns zeros if the driver lacks the command."""
     data = array("I", [command] + [0] * numbers)
     pointer, _ = data.buffer_info()
     try:
@@ -151,7 +151,10 @@ def _ethtool(name: str, command: int, numbers: int) -> list[int]:
 def _request_all(kind: int, length: int) -> Iterator[bytes]:
     """Sends a netlink request for all interfaces or addresses, with a body of `length` zeros. Yields the replies."""
     with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, socket.NETLINK_ROUTE) as kernel:
-        kernel.send(_MESSAGE.pack(_MESSAGE.size + length, kind, REQUEST_ALL, 1, 0) + bytes(length))
+        sequence_number = 1
+        port_id = 0
+        header = _MESSAGE.pack(_MESSAGE.size + length, kind, REQUEST_ALL, sequence_number, port_id)
+        kernel.send(header + bytes(length))
         while True:
             received = kernel.recv(1 << 16)
             offset = 0

@@ -21,7 +21,8 @@ from trunkline.serve.privileges import Identity
 from trunkline.serve.proxy_options import ProxyOptions
 
 BACKLOG = 64
-"""Maximum number of HTTP connections accepted in one pass of the event loop. Excess connections are closed after it."""
+"""The most HTTP connections that are accepted in one pass of the event loop. Connections above the HTTP server's limit
+are closed only after that pass."""
 
 UNIX_SOCKET_MODE = 0o660
 """Only the owner and the group of the file can connect."""
@@ -34,7 +35,7 @@ OPTIONAL_FIELDS = ("url_lock", "https", "metrics")
 
 
 def bind_dns(engine: Engine, addresses: Sequence[tuple[str, int]], threads: int) -> tuple[tuple[str, int], ...]:
-    """Has the engine listen on these addresses; returns them with their real ports. Raises AddressInUse."""
+    """Makes the engine listen on these addresses, and returns them with the actual ports. Raises AddressInUse."""
     try:
         bound = list(engine.bind([(host, port) for host, port in addresses if host != AUTO], threads=threads))
         for host, port in addresses:
@@ -56,14 +57,14 @@ def _bind_free(engine: Engine, port: int, threads: int) -> list[tuple[str, int]]
         for address in local_addresses:
             with suppress(AddressInUse, OSError):  # a new IPv6 address cannot be used at once
                 bound += engine.bind([(str(address), port)], threads=threads)
-        needed = [address for address in local_addresses if not address.is_loopback] or local_addresses
-        if not any((str(address), port) in bound for address in needed):
+        useful_addresses = [address for address in local_addresses if not address.is_loopback] or local_addresses
+        if not any((str(address), port) in bound for address in useful_addresses):
             raise
         return bound
 
 
 def open_proxy_addresses(engine: Engine, proxy: ProxyOptions, threads: int, inherited: Sequence[Sockets]) -> None:
-    """Has the engine listen for proxies, on the inherited sockets if there are any. Raises AddressInUse."""
+    """Makes the engine listen for proxies, on the inherited sockets if there are any. Raises AddressInUse."""
     engine.trust_proxies(proxy.networks)
     if inherited:
         take_over_dns(engine, inherited, proxied=True)
@@ -77,7 +78,7 @@ def open_proxy_addresses(engine: Engine, proxy: ProxyOptions, threads: int, inhe
 def take_over_dns(
     engine: Engine, inherited: Sequence[Sockets], *, proxied: bool = False
 ) -> tuple[tuple[str, int], ...]:
-    """Has the engine use inherited sockets, and closes the inherited descriptors; returns the addresses."""
+    """Hands inherited sockets to the engine, and closes the inherited descriptors. Returns the sockets' addresses."""
     engine.adopt(inherited, proxied=proxied)
     for sockets in inherited:
         for descriptor in (*sockets.udp, sockets.tcp):
@@ -134,20 +135,20 @@ def remove_unused_socket(path: Path) -> None:
 
 @dataclass(frozen=True, slots=True)
 class InheritedSockets:
-    """The file descriptors that a new process inherits. Older versions do not pass on the fields that have defaults.
-
-    `dns` is in the order of the command line. `channel` leads to the old process, and `url_lock` is the lock of the
-    node's URL file. `dns_proxy` is apart from `dns`, so that an older version never answers there without a header.
-    """
+    """The file descriptors that a new process inherits. Older versions do not pass on the fields that have defaults."""
 
     dns: tuple[Sockets, ...]
+    """In the order of the command line."""
     http: int
     channel: int
+    """The socket that leads to the old process."""
     url_lock: int | None = None
+    """The lock of the node's URL file."""
     https: int | None = None
     metrics: int | None = None
     xdp: tuple[XdpSockets, ...] = ()
     dns_proxy: tuple[Sockets, ...] = ()
+    """Kept separate from `dns`, or an older version would answer queries without a PROXY header on these sockets."""
 
     @classmethod
     def of(cls, environment: MutableMapping[str, str]) -> Self | None:
@@ -160,10 +161,11 @@ class InheritedSockets:
         xdp = tuple(XdpSockets(*values) for values in fields.get("xdp", ()))
         dns_proxy = tuple(Sockets(*values) for values in fields.get("dns_proxy", ()))
         optional = {name: fields.get(name) for name in OPTIONAL_FIELDS}
-        return cls(dns, fields["http"], fields["line"], xdp=xdp, dns_proxy=dns_proxy, **optional)
+        channel = fields["line"]
+        return cls(dns, fields["http"], channel, xdp=xdp, dns_proxy=dns_proxy, **optional)
 
     def as_environment(self) -> dict[str, str]:
-        """The variable for the environment of the new process. All versions use the same names in it."""
+        """The variable for the environment of the new process. Its keys must not change: other versions read them."""
         fields = {
             "dns": self.dns,
             "http": self.http,

@@ -58,22 +58,29 @@ async def _start(store: ReplicatedStore, settings: Settings) -> bool:
 
 
 def connect(settings: Settings, url: str) -> RemoteNode:
-    """A client for the node at that URL. It uses the token of --follow, or else the token of the state folder: every
-    node accepts the token for the first primary, and the state folder tokens of all other nodes."""
+    """A client for the node at `url`. It uses the token of --follow, or else the token of this node's state folder.
+
+    Both work at any node: every node accepts the token that was created on the first primary, and the state folder
+    tokens of all other nodes.
+    """
     secret = settings.follow_token or local_secret(settings.state / TOKEN)
     return RemoteNode(url, secret, settings.process)
 
 
 def _is_new(path: Path) -> bool:
-    """Whether no node has saved anything in this folder. In a used folder, a new, empty store would hide the loss of
-    the old store."""
+    """Whether no node has saved anything in the folder of the store file `path`.
+
+    Only then may a store be created. In a folder that was used before, an empty store would hide the loss of the old.
+    """
     return not any(path.with_name(name).exists() for name in (SNAPSHOT, DOCUMENTS))
 
 
 async def _refuse_taken_name(store: Store, settings: Settings) -> None:
-    """Raises StoreUnreadable if a running node has the name of this new node, which would replace that node's token.
+    """Raises StoreUnreadable if a running node already has the name of this new node. The new node would otherwise
+    replace the other node's token.
 
-    A node that replaces a lost node at the same URL passes: it reaches itself, and refuses no token while it starts.
+    The test is whether the node at that name's URL refuses this node's token. A node that replaces a lost node at the
+    same URL passes the test: it reaches itself, and a starting node refuses no token.
     """
     nodes = (await store.read(ClusterNode.kind)).documents
     url = next((node.body["url"] for node in nodes if node.key == settings.place), "")
@@ -89,7 +96,10 @@ async def _refuse_taken_name(store: Store, settings: Settings) -> None:
 
 
 async def _create_internal_documents(store: Store, settings: Settings, *, is_shared: bool) -> None:
-    """Stores the token of the state folder and the cookie secret. A replica also starts without its primary."""
+    """Stores the token of the state folder and the cookie secret.
+
+    If a shared store does not accept writes, that is only logged, so that a replica can start without its primary.
+    """
     secret = await asyncio.to_thread(local_secret, settings.state / TOKEN)
     token_name = local_name(settings.place) if is_shared else LOCAL
     try:

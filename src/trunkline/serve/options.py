@@ -33,7 +33,7 @@ MAX_PORT = 65535
 DNS_PORT = 53
 
 AUTO = "auto"
-"""As an address for DNS: all addresses, or, if the port is in use on some of them, each of the others."""
+"""Stands for an address in --dns. It means all addresses of the machine on which the port is free."""
 
 _ADDRESS_PORT = re.compile(r"(?:\[(?P<v6>[0-9a-fA-F:.]+)\]|(?P<v4>[0-9.]+)):(?P<port>\d{1,5})")
 
@@ -125,13 +125,17 @@ def read_listen(text: str) -> tuple[str, int]:
 
 
 def read_dns(texts: list[str]) -> tuple[tuple[str, int], ...]:
-    """The addresses and ports for DNS, which can also be AUTO. `*:PORT` needs a socket for each address family."""
-    for_ipv4 = [text.replace("*", "0.0.0.0", 1) for text in texts if text.startswith("*") and _has_ipv6()]
-    return tuple(_read_auto(text) or read_listen(text) for text in (*for_ipv4, *texts))
+    """The addresses and ports of --dns. An address can be AUTO. `*:PORT` gives an entry for each address family."""
+    # `read_listen` turns * into the IPv6 wildcard if the machine has IPv6. DNS then needs the IPv4 wildcard too.
+    ipv4_wildcards = [text.replace("*", "0.0.0.0", 1) for text in texts if text.startswith("*") and _has_ipv6()]
+    return tuple(_read_auto(text) or read_listen(text) for text in (*ipv4_wildcards, *texts))
 
 
 def read_xdp(texts: list[str] | None) -> dict[str, XdpMode]:
-    """The interfaces of --dns-xdp, each with the fastest mode that it may use. Linux allows no colon in their names."""
+    """The interfaces of --dns-xdp, each with the fastest mode that it may use.
+
+    A text is NAME or NAME:MODE. That is unambiguous, because Linux allows no colon in the name of an interface.
+    """
     modes: dict[str, XdpMode] = {}
     for text in texts or ():
         name, colon, suffix = text.partition(":")
@@ -219,8 +223,10 @@ def read_destinations(allowed: list[str] | None, denied: list[str] | None) -> De
 
 
 def read_place(text: str | None, *, alone: bool) -> str:
-    """The name of the node's location. In a cluster the default is the host name; a usage error if the name is not
-    valid."""
+    """The name of the node's location: `text`, or by default "here" for a single node and the host name in a cluster.
+
+    In a cluster, raises a usage error if the name is not valid.
+    """
     if alone:
         return text or "here"
     from trunkline.documents.document import NAME
@@ -250,9 +256,10 @@ def read_tls(certificate: Path | None, key: Path | None, client_ca: Path | None)
 
 
 def console_tls(tls: TlsFiles | None, https: str | None, console: tuple[str, int] | None) -> TlsFiles | None:
-    """The certificate of the node's console. A console on loopback has none: the certificate is for other names.
+    """The certificate of the node's console. A console on a loopback address uses none, because the certificate is not
+    issued for that address.
 
-    A usage error if `https` has no certificate, or if nothing uses the certificate.
+    Raises a usage error if --https has no certificate, or if nothing uses the certificate.
     """
     if https and not tls:
         raise typer.BadParameter("--https needs --tls-cert and --tls-key")
@@ -305,7 +312,7 @@ def read_identity(user: str | None, group: str | None) -> Identity | None:
 
 
 def read_ascii(text: str) -> str:
-    """A text that DNS clients may ask for: at most 255 ASCII characters; a usage error otherwise."""
+    """Checks a value of --hostname or --nsid. Raises a usage error unless it is at most 255 ASCII characters."""
     if not re.fullmatch(r"[\x20-\x7e]{0,255}", text):
         raise typer.BadParameter(f"{text!r} is not ASCII text of at most 255 characters")
     return text

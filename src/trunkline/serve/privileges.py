@@ -33,11 +33,14 @@ class Identity:
     @property
     def is_current(self) -> bool:
         """Whether the process runs as that user already, as after a hot upgrade."""
-        return os.getresuid() == (self.user,) * 3
+        return os.getresuid() == (self.user,) * 3  # the real, the effective and the saved user id
 
 
 def find_identity(user: str, group: str | None = None) -> Identity:
-    """The user with that name or id, in its own group or the given one. ValueError says why it cannot be used."""
+    """The user with this name or id, in `group` or else in the user's own group.
+
+    Raises ValueError, with the cause, if the process cannot run as that user.
+    """
     try:
         account = pwd.getpwuid(int(user)) if user.isdecimal() else pwd.getpwnam(user)
     except KeyError:
@@ -87,20 +90,21 @@ def _change_to(identity: Identity) -> None:
 
 
 def drop_xdp_capabilities() -> None:
-    """Gives up the capabilities that only attaching to an interface needs, unless the process runs as root.
+    """Gives up the capabilities that are needed only to attach AF_XDP. A process that runs as root keeps them.
 
     Call it before other threads start, because each thread has its own capabilities. CAP_NET_RAW stays, because ping
     monitors may need it.
     """
     libc = ctypes.CDLL(None)
     header = (ctypes.c_uint32 * 2)(CAPABILITY_VERSION_3, 0)  # 0: the calling thread
-    sets = (ctypes.c_uint32 * 6)()  # effective, permitted and inheritable: the low halves, then the high ones
-    if os.geteuid() != 0 and libc.capget(header, sets) == 0:
+    # The low 32 bits of the effective, permitted and inheritable sets, followed by the high 32 bits of each.
+    capability_sets = (ctypes.c_uint32 * 6)()
+    if os.geteuid() != 0 and libc.capget(header, capability_sets) == 0:
         for capability in (CAP_NET_ADMIN, CAP_IPC_LOCK, CAP_PERFMON, CAP_BPF):
             half, bit = divmod(capability, 32)
-            for index in range(3 * half, 3 * half + 3):
-                sets[index] &= ~(1 << bit)
-        libc.capset(header, sets)
+            for index in range(3 * half, 3 * half + 3):  # this half of each of the three sets
+                capability_sets[index] &= ~(1 << bit)
+        libc.capset(header, capability_sets)
 
 
 def make_folder(folder: Path, owner: Identity | None) -> None:
@@ -118,7 +122,7 @@ def make_folder(folder: Path, owner: Identity | None) -> None:
 
 
 def require_writable(folder: Path, owner: Identity) -> None:
-    """Raises StoreUnreadable if the process, running as that user by now, cannot write to the folder."""
+    """Raises StoreUnreadable if the process cannot write to the folder. Call it after changing to the user `owner`."""
     if not os.access(folder, os.R_OK | os.W_OK | os.X_OK):
         remedy = f"give it to that user: chown -R {owner.name}: {shell_word(str(folder))}"
         raise StoreUnreadable(f"the user {owner.name} cannot write in the state folder {folder} ({remedy})")

@@ -66,15 +66,15 @@ def serve_forever(settings: Settings) -> None:
     finally:
         engine.stop()
         if isinstance(settings.http, Path):
-            remove_unused_socket(settings.http)  # after a hot upgrade the new process listens there
+            remove_unused_socket(settings.http)  # it stays after a hot upgrade, because the new process listens on it
 
 
 def _handle_early_signals(engine: Engine) -> None:
     """Handles signals until the node does so itself. SIGTERM ends the process. SIGHUP is ignored, because a process
     that has just started need not be replaced.
 
-    SIGTERM does not raise SystemExit, which could be lost: Python ignores exceptions in callbacks for deleted objects,
-    and each import runs such a callback.
+    The handler for SIGTERM exits directly, because a SystemExit could be lost: Python ignores exceptions in the
+    callbacks for deleted objects, and each import runs such a callback.
     """
 
     def end(*_: object) -> None:
@@ -128,15 +128,15 @@ def _change_user(settings: Settings) -> None:
 
 
 def serve_saved_snapshot(engine: Engine, state: Path) -> bool:
-    """Starts the engine with the saved snapshot, if that has the current documents, line table and health. Returns
-    whether the engine was started.
+    """Starts the engine with the saved snapshot, if the snapshot was compiled from the current documents, line table
+    and health. Returns whether the engine was started.
 
     A missing or damaged file is not an error here: the node reads the file again and reports the damage.
     """
     try:
-        first_line, *_, last_line, _ = (state / "state.jsonl").read_bytes().split(b"\n")
-        _kind, _key, _revision_of_row, saved = json.loads(first_line)
-        if saved["revision"] != _revision(state) or saved["table"] != _line_table(state / "lines"):
+        first_line, *_, last_line, _after_last_line_feed = (state / "state.jsonl").read_bytes().split(b"\n")
+        _kind, _key, _revision_of_row, saved_versions = json.loads(first_line)
+        if saved_versions["revision"] != _revision(state) or saved_versions["table"] != _line_table(state / "lines"):
             return False
         if last_line != b"true":  # the snapshot lacks the last changes of health
             return False
@@ -148,14 +148,14 @@ def serve_saved_snapshot(engine: Engine, state: Path) -> bool:
 
 
 def load_node() -> Callable[..., None]:
-    """Returns `trunkline.serve.assembly.run`. Takes a second, in which DNS may be answered already.
+    """Imports and returns `trunkline.serve.assembly.run`. This takes a second, during which the engine may answer.
 
-    The garbage collector is off until `run` calls `tune_gc`: it would search the modules again and again.
+    The garbage collector is off until `run` calls `tune_gc`, or it would scan the new modules again and again.
     """
     gc.disable()
     import_without("rich", "structlog")  # Rich would take 4 MB, for tracebacks that are not used
-    import_without("watchfiles", "uvicorn")  # for development: it restarts a server when files change
-    sys.modules["pydantic.v1"] = None  # type: ignore[assignment]  # FastAPI would look for models of this old version
+    import_without("watchfiles", "uvicorn")  # uvicorn needs it only to restart a server when source files change
+    sys.modules["pydantic.v1"] = None  # type: ignore[assignment]  # keeps FastAPI from importing Pydantic 1
     from pydantic import BaseModel
 
     BaseModel.model_config["defer_build"] = True  # each model gets its validator when it is first used
@@ -166,14 +166,14 @@ def load_node() -> Callable[..., None]:
 
 def import_without(optional: str, module: str) -> None:
     """Imports a module as if the package `optional` were not installed. The package can still be imported later."""
-    loaded = sys.modules.get(optional)
+    loaded_package = sys.modules.get(optional)
     sys.modules[optional] = None  # type: ignore[assignment]  # `import` raises ImportError for it
     try:
         import_module(module)
     finally:
         del sys.modules[optional]
-        if loaded:
-            sys.modules[optional] = loaded
+        if loaded_package:
+            sys.modules[optional] = loaded_package
 
 
 def _revision(state: Path) -> int:

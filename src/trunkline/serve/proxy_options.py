@@ -22,7 +22,10 @@ class ProxyOptions(NamedTuple):
 
 
 def read_proxy_options(address_texts: list[str], network_texts: list[str], dns: Sequence[Endpoint]) -> ProxyOptions:
-    """The values of both options; a usage error if they do not fit each other, or the addresses of --dns."""
+    """The values of --dns-proxy and --dns-proxy-from.
+
+    Raises a usage error if one is given without the other, or if an address overlaps with another or with `dns`.
+    """
     if address_texts and not network_texts:
         raise typer.BadParameter("--dns-proxy needs --dns-proxy-from with the addresses of the proxies")
     if network_texts and not address_texts:
@@ -69,7 +72,7 @@ def _read_network(text: str) -> IPv4Network | IPv6Network:
 
 
 def _overlap(endpoint: Endpoint, other: Endpoint) -> bool:
-    """Whether both would get the same messages. Port 0 stands for a free port, and only `other` can be AUTO."""
+    """Whether both endpoints would get the same messages. Port 0 means any free port. Only `other` can be AUTO."""
     host, port = endpoint
     other_host, other_port = other
     if port == 0 or port != other_port:

@@ -34,11 +34,11 @@ from trunkline.serve.xdp import PROBLEM as XDP
 from trunkline.serve.xdp import XdpInterfaces
 
 DRAIN_TIMEOUT = 0.3
-"""Seconds that running HTTP requests have to end after a hot upgrade. A request that takes longer is a write that waits
-for the store, and its client sends it again."""
+"""Seconds that running HTTP requests get to finish after a hot upgrade. A request that takes longer is a write that
+waits for the store, and its client will send it again to the new process."""
 
 CERTIFICATE = "certificate"
-"""The code of the problem that a certificate cannot be read, or expires soon."""
+"""The code of the node problem that is reported when the certificate cannot be read, or expires soon."""
 
 
 class Sharing(Protocol):
@@ -100,53 +100,60 @@ class Server:
         that this one replaces, if any."""
         if old_process:
             old_process.send(LOADED)
-            await old_process.receive()
+            await old_process.receive()  # waits for TAKE_OVER
         self._handle_signals()
         self._node_task = asyncio.create_task(self._node.run())
-        if not old_process or await self._take_over(old_process):
+        if old_process:
+            should_serve = await self._take_over(old_process)
+        else:
+            should_serve = True
+        if should_serve:
             await self._serve()
         await _stop(self._node_task)
         log.info("stopped")
 
     async def _serve(self) -> None:
-        work = [self._report_status(), self._systemd.run_watchdog()]
-        work += [restart_on_error(run, name) for name, run in self._services.items()]
+        coroutines = [self._report_status(), self._systemd.run_watchdog()]
+        coroutines += [restart_on_error(run, name) for name, run in self._services.items()]
         if certificate := self._sockets.certificate:
-            work.append(certificate.follow(partial(self._node.problems.note, CERTIFICATE)))
-        background = [asyncio.create_task(coroutine) for coroutine in work]
+            coroutines.append(certificate.follow(partial(self._node.problems.note, CERTIFICATE)))
+        background_tasks = [asyncio.create_task(coroutine) for coroutine in coroutines]
         serving = asyncio.create_task(self._http_server.serve(self._sockets.all))
         await asyncio.wait({self._node_task, serving}, return_when=asyncio.FIRST_COMPLETED)
         self._http_server.stop()
         await serving
         if self._upgrading:
-            background.append(self._upgrading)
-        for task in background:
+            background_tasks.append(self._upgrading)
+        for task in background_tasks:
             await _stop(task)
 
     async def _take_over(self, old_process: ProcessChannel) -> bool:
-        """Returns True when this process serves in place of the old one; False if it ends before that."""
+        """Waits until this process can serve in place of the old one, and completes the handshake with it.
+
+        Returns False if this process is stopped, or its node fails, before that.
+        """
         stopping = asyncio.create_task(self._http_server.stopping.wait())
-        while not (self._publishes() or self._node_task.done() or stopping.done()):
+        while not (self._has_published() or self._node_task.done() or stopping.done()):
             changed = asyncio.create_task(self._node.status_changed.wait())
             await asyncio.wait({changed, self._node_task, stopping}, return_when=asyncio.FIRST_COMPLETED)
             changed.cancel()
             self._node.status_changed.clear()
         stopping.cancel()
-        if not self._publishes():
+        if not self._has_published():
             return False
         old_process.send(SERVING)
-        await old_process.receive()
+        await old_process.receive()  # waits for OWNER
         self._node.status_changed.set()
         return True
 
-    def _publishes(self) -> bool:
+    def _has_published(self) -> bool:
         """Whether the engine answers from documents that this process has read from the store."""
         with suppress(NotReady):
             return bool(self._node.published)
         return False
 
     async def _report_status(self) -> None:
-        """Reports to systemd: once that the node is ready, and its status whenever that changes."""
+        """Reports the node's status to systemd whenever it changes, and READY=1 when the node becomes ready."""
         was_ready = False
         while True:
             await self._node.status_changed.wait()
@@ -162,7 +169,7 @@ class Server:
         for number in (signal.SIGTERM, signal.SIGINT):
             loop.add_signal_handler(number, self._stop)
         if signal.getsignal(signal.SIGHUP) is signal.SIG_IGN:
-            return  # started with nohup: closing the terminal must not end it
+            return  # the process was started with nohup, so closing the terminal must not end it
         loop.add_signal_handler(signal.SIGHUP, self._stop if has_terminal() else self._begin_upgrade)
 
     def _stop(self) -> None:
@@ -183,13 +190,13 @@ class Server:
         self._systemd.notify_reloading()
         try:
             with self._node.line_tables.locked():  # the new process loads the line table that is in use now
-                listening = self._sockets.plain, self._sockets.secure, self._sockets.metrics
-                async with start_new_process(self._node.engine, self._url_file.lock, *listening) as new:
-                    await new.wait_until_loaded()
-                    await self._node.writing.acquire()  # each write is made by one of the two processes
+                listeners = self._sockets.plain, self._sockets.secure, self._sockets.metrics
+                async with start_new_process(self._node.engine, self._url_file.lock, *listeners) as new_process:
+                    await new_process.wait_until_loaded()
+                    await self._node.writing.acquire()  # from now on, only the new process may write
                     try:
                         async with self._node.handing_over():
-                            await new.take_over()
+                            await new_process.take_over()
                             self._node_task.cancel()
                     except BaseException:
                         self._node.writing.release()
@@ -198,20 +205,20 @@ class Server:
             log.error(f"{failure}; this process keeps running")
             self._systemd.notify(READY=1, STATUS=f"not replaced: {failure}")
             return
-        log.info(f"process {new.pid} answers; this one ends")
-        self._systemd.notify(MAINPID=new.pid, READY=1)
-        new.make_owner()
+        log.info(f"process {new_process.pid} answers; this one ends")
+        self._systemd.notify(MAINPID=new_process.pid, READY=1)
+        new_process.make_owner()
         self._http_server.stop()
         asyncio.get_running_loop().call_later(DRAIN_TIMEOUT, self._close_connections)
 
     def _close_connections(self) -> None:
-        """Closes the remaining connections. Clients whose writes wait for the lock send them to the new process."""
+        """Closes the remaining connections. A client whose write was waiting sends it again, to the new process."""
         self._http_server.close_connections()
         self._node.writing.release()
 
 
 async def _stop(task: asyncio.Task[None]) -> None:
-    """Cancels the task; raises the error if it had failed before."""
+    """Cancels the task and waits for it. If the task had already failed, raises its error."""
     task.cancel()
     with suppress(asyncio.CancelledError):
         await task

@@ -16,7 +16,8 @@ DEFAULT_DNS = "127.0.0.1:5300"
 
 
 class Settings:
-    """The parameters are the options of `trunkline serve`, the attributes their values. Nothing changes them.
+    """The options of `trunkline serve`. Typer creates the options from the parameters of `__init__`, and the attributes
+    hold their parsed values. The attributes never change.
 
     `dns`, `http`, `https`, `console` and `metrics` are (address, port) to listen on. Port 0 means any free port, and
     None means no server. `http` can also be the path of a Unix socket.
@@ -24,7 +25,7 @@ class Settings:
     `tls` is the certificate for `https`. `console_tls` is the console's certificate; without one it uses plain HTTP.
     `identity` is the user to run as once the ports are open.
     `references` are (address, port or None), see trunkline.probes.prober.Reference.
-    `destinations` are the networks to which its health checks and alerts may connect.
+    `destinations` are the networks to which the node's health checks and alerts may connect.
     `process` identifies this process, see trunkline.replication.members.Members.
     """
 

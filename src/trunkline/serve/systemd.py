@@ -14,18 +14,22 @@ from typing import Self
 
 @dataclass(frozen=True, slots=True)
 class Systemd:
-    """The service manager. `address` is its notification socket, empty if there is none; `watchdog_timeout` is how many
-    seconds it waits for a keep-alive message, None without a limit."""
+    """The service manager that started this process."""
 
     address: str = ""
+    """Its notification socket; empty if there is none."""
     watchdog_timeout: float | None = None
+    """The seconds that it waits for a keep-alive message; None if it expects none."""
 
     @classmethod
     def of(cls, environment: MutableMapping[str, str]) -> Self:
-        """The service manager that the environment describes. Removes WATCHDOG_PID, because after a hot upgrade
-        another process is watched."""
+        """The service manager that the environment describes.
+
+        Removes WATCHDOG_PID from the environment. After a hot upgrade, the new process would otherwise inherit the old
+        process's id, and conclude that it is not watched.
+        """
         address = environment.get("NOTIFY_SOCKET", "")
-        if not address.startswith(("/", "@")):  # other socket families are between virtual machines
+        if not address.startswith(("/", "@")):  # not a Unix socket, but one between virtual machines
             address = ""
         pid = str(os.getpid())
         is_watched = environment.pop("WATCHDOG_PID", pid) == pid
@@ -50,7 +54,7 @@ class Systemd:
 
     async def run_watchdog(self) -> None:
         """Sends a keep-alive message twice per timeout, as long as the event loop runs."""
-        import asyncio  # a node answers DNS before it imports this
+        import asyncio  # imported late, so that a starting node answers DNS sooner
 
         while self.address and self.watchdog_timeout:
             self.notify(WATCHDOG=1)

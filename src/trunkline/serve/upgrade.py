@@ -7,8 +7,9 @@
                                     ◄──  SERVING
     stops;              OWNER       ──►  reports to systemd from now on
 
-Until OWNER the old process can continue as before. A process that ends closes the channel. The queues of AF_XDP
-have one reader at a time: the new process reads them as soon as the old one has stopped its engine.
+If the new process fails before OWNER, the old one resumes its work. The messages travel over a socket pair, the
+channel, and each process notices the other's exit when that closes. The queues of AF_XDP have one reader at a time: the
+new process reads them as soon as the old one has stopped its engine.
 """
 
 from __future__ import annotations
@@ -33,10 +34,10 @@ SERVING = "answering"
 OWNER = "yours"
 
 START_TIMEOUT = 120.0
-"""Seconds within which a new process must serve; it usually needs one or two."""
+"""Seconds within which a new process must serve. It usually needs one or two seconds."""
 
 STOP_TIMEOUT = 5.0
-"""Seconds to wait for a failed new process to exit: once by itself, and once more after SIGTERM."""
+"""Seconds to wait for a failed new process to exit by itself. After SIGTERM, it gets this time again."""
 
 
 class UpgradeFailed(Exception):
@@ -121,13 +122,16 @@ async def start_new_process(
     https: socket.socket | None = None,
     metrics: socket.socket | None = None,
 ) -> AsyncIterator[NewProcess]:
-    """The new process, stopped again if the block fails. Raises UpgradeFailed when the block takes too long."""
-    ours, theirs = socket.socketpair()
-    with theirs:
+    """Starts and yields the new process. If the block fails, that process is stopped.
+
+    Raises UpgradeFailed if the block takes longer than START_TIMEOUT.
+    """
+    old_end, new_end = socket.socketpair()
+    with new_end:
         sockets = InheritedSockets(
             dns=tuple(engine.sockets()),
             http=http.fileno(),
-            channel=theirs.fileno(),
+            channel=new_end.fileno(),
             url_lock=url_lock,
             https=https.fileno() if https else None,
             metrics=metrics.fileno() if metrics else None,
@@ -135,20 +139,20 @@ async def start_new_process(
             dns_proxy=tuple(engine.sockets(proxied=True)),
         )
         process = _start(sockets)
-    new = NewProcess(process, await ProcessChannel.over(ours))
+    new_process = NewProcess(process, await ProcessChannel.over(old_end))
     try:
         async with asyncio.timeout(START_TIMEOUT):
-            yield new
+            yield new_process
     except TimeoutError:
-        await new.stop()
-        raise UpgradeFailed(f"the new process {new.pid} did not answer within {START_TIMEOUT:g} s") from None
+        await new_process.stop()
+        raise UpgradeFailed(f"the new process {new_process.pid} did not answer within {START_TIMEOUT:g} s") from None
     except BaseException:
-        await new.stop()
+        await new_process.stop()
         raise
 
 
 def _start(sockets: InheritedSockets) -> subprocess.Popen[bytes]:
-    """Runs this process's own command line; the files behind it may be a newer trunkline by now."""
+    """Starts a process with the same command line as this one. It runs the trunkline that is installed now."""
     command = [sys.executable, *sys.orig_argv[1:]]
     try:
         return subprocess.Popen(command, env=os.environ | sockets.as_environment(), pass_fds=sockets.descriptors)

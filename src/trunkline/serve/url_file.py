@@ -20,7 +20,7 @@ RETRY_DELAY = 1.0
 
 
 def local_url(http: tuple[Any, ...] | str) -> str:
-    """The URL of a node for clients on the same machine; `http` is the name of the socket where it listens for HTTP."""
+    """The URL of a node for clients on the same machine. `http` is the result of `getsockname` for its HTTP socket."""
     if isinstance(http, str):
         return f"unix:{http}"
     host, port = http[:2]
@@ -28,8 +28,10 @@ def local_url(http: tuple[Any, ...] | str) -> str:
 
 
 def _reachable(host: str) -> str:
-    """The address to connect to: a loopback address if the node listens on all addresses. Many containers have no ::1;
-    127.0.0.1 works there, because a socket for all IPv6 addresses accepts IPv4 too."""
+    """The address to connect to for a node that listens on `host`. A wildcard address becomes a loopback address.
+
+    Many containers have no ::1. In these, 127.0.0.1 works, because a socket for all IPv6 addresses accepts IPv4 too.
+    """
     if host == "::":
         with suppress(OSError), socket.socket(socket.AF_INET6) as test:
             test.bind(("::1", 0))
@@ -38,8 +40,11 @@ def _reachable(host: str) -> str:
 
 
 class UrlFile:
-    """The URL file of one node, valid while it is locked. `lock` is the file descriptor of the lock, None while another
-    node uses the folder. A hot upgrade passes the lock on to the new process, so that the file stays valid."""
+    """The file in the state folder that has the node's URL. Readers trust it only while it is locked.
+
+    `lock` is the file descriptor that holds the lock; it is None while another node uses the folder. A hot upgrade
+    passes the lock on to the new process, so that the file stays valid.
+    """
 
     def __init__(self, state: Path, url: str, lock: int | None = None) -> None:
         self.lock = lock
@@ -50,8 +55,10 @@ class UrlFile:
 
     @asynccontextmanager
     async def written(self) -> AsyncIterator[None]:
-        """While the block runs, the file holds the URL, as soon as no other node uses the folder. Then the file is
-        removed, unless the process that replaces this one has inherited the lock."""
+        """Writes the file as soon as no other node uses the folder, and keeps it until the block ends.
+
+        The file is then removed, unless the process that replaces this one has inherited the lock.
+        """
         writing = asyncio.create_task(self._write_when_free())
         try:
             yield
@@ -76,14 +83,14 @@ class UrlFile:
         with self._folder_locked():
             if _is_in_use(path):
                 raise BlockingIOError(f"another node uses the state folder {self._state}")
-            new = path.with_name(f"{URL_FILE}.new")
-            lock = os.open(new, os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_CLOEXEC, 0o600)
+            temporary_path = path.with_name(f"{URL_FILE}.new")
+            lock = os.open(temporary_path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_CLOEXEC, 0o600)
             try:
                 fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-                # Root may run the node in another user's folder, whose mode decides who may read it.
+                # Root may run the node in another user's folder. The folder's mode then decides who may read the file.
                 os.fchmod(lock, 0o644)
                 os.write(lock, f"{self._url}\n".encode())
-                new.rename(path)
+                temporary_path.rename(path)
             except BaseException:
                 os.close(lock)
                 raise
@@ -101,7 +108,7 @@ class UrlFile:
 
     @contextmanager
     def _folder_locked(self) -> Iterator[None]:
-        """While the block runs, no other node reads or writes the file. Raises BlockingIOError if one does so now."""
+        """Keeps other nodes from claiming or removing the file. Raises BlockingIOError if another is doing so now."""
         folder = os.open(self._state, os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC)
         try:
             fcntl.flock(folder, fcntl.LOCK_EX | fcntl.LOCK_NB)

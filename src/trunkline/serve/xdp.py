@@ -17,10 +17,11 @@ from trunkline.serve.interfaces import Link
 from trunkline.serve.options import XdpMode
 
 PROBLEM = "xdp"
-"""The code of the problem that an interface is served through sockets."""
+"""The code of the node problem that is reported when an interface cannot use AF_XDP, and falls back to sockets."""
 
 ZERO_COPY_MTU = 1500
-"""The largest MTU for zero copy. Then all traffic arrives in the engine's frames, too small for jumbo frames."""
+"""The largest MTU with which zero copy is used. With zero copy, all traffic of the interface arrives in the engine's
+buffers, which are too small for jumbo frames."""
 
 UPDATE_INTERVAL = 5.0
 """Seconds between two updates while the kernel reports no change."""
@@ -30,7 +31,7 @@ MIN_UPDATE_INTERVAL = 0.05
 
 
 class XdpInterfaces:
-    """The interfaces of --dns-xdp, by name with their modes. `dns` has the addresses that the engine listens on."""
+    """The interfaces of --dns-xdp. `modes` has the fastest permitted mode of each, and `dns` the engine's addresses."""
 
     def __init__(self, engine: Engine, modes: Mapping[str, XdpMode], dns: Sequence[tuple[str, int]]) -> None:
         self._engine = engine
@@ -39,11 +40,11 @@ class XdpInterfaces:
         self.names = tuple(modes)
         self._failures: dict[str, Reason] = {}
         self.fallbacks: dict[str, str] = {}
-        """Why interfaces are in generic mode although that was not requested, by interface. It is logged."""
+        """For each interface that is in generic mode although that was not requested: the cause, for the log."""
 
     def open(self, inherited: Sequence[XdpSockets] = ()) -> None:
-        """Takes over the inherited interfaces and closes their descriptors; attaches to the others, which needs
-        privileges. Call it before the engine starts."""
+        """Takes over the inherited interfaces, and closes the inherited descriptors. Attaches to all other interfaces,
+        which needs privileges. Call this before the engine starts."""
         by_interface = {sockets.interface: sockets for sockets in inherited}
         for name in self.names:
             try:
@@ -68,13 +69,14 @@ class XdpInterfaces:
         links = interfaces.links()
         link = next((link for link in links if link.name == name), None)
         if link is None or not link.hardware or link.parent:
-            usable = tuple(other.name for other in links if other.hardware and not other.parent)
-            return Reason("xdp_no_interface" if link is None else "xdp_not_ethernet", usable=usable or None)
+            usable_names = tuple(other.name for other in links if other.hardware and not other.parent)
+            return Reason("xdp_no_interface" if link is None else "xdp_not_ethernet", usable=usable_names or None)
         if link.has_filter:
             return Reason("xdp_taken")
         mode = self._modes[name]
         wants_native = mode is not XdpMode.GENERIC
-        # The members of a bond would run a native filter, and drop the frames for a socket that is not their own.
+        # In native mode, each member of a bond would run the filter. It would then drop the frames that it should pass
+        # on, because the AF_XDP socket belongs to the bond and not to the member.
         has_members = any(other.master == link.index for other in links)
         native_error = self._engine.attach_xdp(
             name,
@@ -93,8 +95,10 @@ class XdpInterfaces:
         return None
 
     def update(self) -> Reason | None:
-        """Has the engine take the queries to the machine's current addresses. If the engine cannot use some interfaces,
-        returns the reason."""
+        """Makes the engine take the queries for the machine's current IP addresses.
+
+        Returns the reason if the engine cannot use some interfaces, and otherwise None.
+        """
         failures = dict(self._failures)
         for attached in self._engine.xdp_sockets():
             try:
@@ -104,21 +108,22 @@ class XdpInterfaces:
             if failure:
                 failures[attached.interface] = failure
                 with suppress(OSError):
-                    self._engine.select_xdp(attached.interface, [], 0)
+                    self._engine.select_xdp(attached.interface, destinations=[], mtu=0)
         reasons = [Reason("xdp_not_used", interface=name, cause=cause) for name, cause in failures.items()]
         return several(reasons) if reasons else None
 
     def _select(self, attached: XdpSockets) -> Reason | None:
+        """Sets the destinations whose queries the engine takes from one interface. Returns the reason if it cannot."""
         links = {link.index: link for link in interfaces.links()}
         link = links.get(attached.number)
         if link is None or not link.has_filter:
             return Reason("xdp_detached")
         masters = list(_masters(link, links))
-        carriers = {other.index for other in (link, *masters)}
-        vlans = [other for other in links.values() if other.parent in carriers]
+        carrier_indexes = {other.index for other in (link, *masters)}
+        vlans = [other for other in links.values() if other.parent in carrier_indexes]
         # If the filter cannot see the tag of a query, the response leaves without it.
-        if vlans and link.kind:
-            return Reason("xdp_tags_hidden")  # whatever ethtool reports
+        if vlans and link.kind:  # a virtual interface hides tags, whatever ethtool reports
+            return Reason("xdp_tags_hidden")
         if vlans and interfaces.removes_vlan_tags(link.name):
             return Reason("xdp_tags_removed", interface=link.name)
         selected = destinations(link, [*masters, *vlans], self._dns, interfaces.usable_addresses())
@@ -158,10 +163,10 @@ def destinations(
 ) -> list[XdpDestination]:
     """The destinations for which the kernel would pass queries from this interface to the sockets at `dns`.
 
-    These are all `local` addresses that the sockets cover, whichever interface has them. Each is reached through this
-    interface, and through the bonds, bridges and VLANs `above` it that are up.
+    These are all addresses in `local` that the sockets listen on, whichever interface has them. Each can be reached
+    through this interface, and through the bonds, bridges and VLANs in `above` that are up.
     """
-    reachable = [
+    reachable_addresses = [
         address
         for address in dict.fromkeys(local)
         if not (address.is_loopback or address.is_link_local or address.is_multicast)
@@ -169,7 +174,7 @@ def destinations(
     endpoints = []
     for host, port in dns:
         bound = ip_address(host)
-        for address in reachable:
+        for address in reachable_addresses:
             if address == bound or (bound.is_unspecified and address.version == bound.version):
                 endpoints.append((str(address), port))
     usable_above = [upper for upper in above if upper.is_up and (upper.vlan or not upper.parent)]
