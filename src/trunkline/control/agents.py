@@ -1,4 +1,4 @@
-"""Checks at other locations: assignments and reports of agents, the status of all locations, and the last results."""
+"""Health checks at other locations: the checks assigned to agents, their reports, and the status of each location."""
 
 from __future__ import annotations
 
@@ -28,21 +28,21 @@ def assignments_for(node: Node, location: str) -> Assignments:
 
 
 def assignments_watch(node: Node) -> Callable[[], bool]:
-    """A function that returns whether the assignments may have changed since this call."""
+    """Returns a function that says whether the assignments of any agent may have changed since this call."""
     config = node.applied
     hosts = node.hosts.usage.keys()
     resolutions = node.hosts.resolutions
     has_checked_ips = any(address.monitors for address in config.flattened.values())
 
     def has_changed() -> bool:
-        has_other_ips = has_checked_ips and node.hosts.resolutions is not resolutions
-        return node.applied is not config or has_other_ips or node.hosts.usage.keys() != hosts
+        ips_have_changed = has_checked_ips and node.hosts.resolutions is not resolutions
+        return node.applied is not config or ips_have_changed or node.hosts.usage.keys() != hosts
 
     return has_changed
 
 
 def with_reports(node: Node, assignments: Assignments) -> Assignments:
-    """The assignments with the last reports of the location: an agent that restarts continues from them."""
+    """Adds the location's last reports to its assignments, so that an agent that restarts continues from them."""
     now = time.time()
     reports = []
     for assignment in (*assignments.tasks, *assignments.ip_tasks):
@@ -52,18 +52,19 @@ def with_reports(node: Node, assignments: Assignments) -> Assignments:
     return assignments.model_copy(update={"reports": tuple(reports)})
 
 
-def accept_reports(node: Node, sent: Reports, *, pass_on: bool = True) -> AcceptedReports:
-    """Accepts the reports of an agent, and raises as `assignments_for` does.
+def accept_reports(node: Node, message: Reports, *, pass_on: bool = True) -> AcceptedReports:
+    """Accepts the reports of an agent. Raises the same errors as `assignments_for`.
 
     Reports are ignored if the agent's location does not run the check, or if they are about a former endpoint.
+    `pass_on` forwards the reports to the other nodes; it is false for reports that came from another node.
     """
-    _require_agent(node, sent.place)
-    reports = list(_reports(node, sent, time.time()))
+    _require_agent(node, message.place)
+    reports = list(_reports(node, message, time.time()))
     node.take_reports(reports, pass_on=pass_on)
-    node.hosts.take(_host_news(node, sent, time.time()), pass_on=pass_on)
+    node.hosts.take(_host_news(node, message, time.time()), pass_on=pass_on)
     if pass_on:  # otherwise another node has relayed the reports, and may have had them for a long time
-        note_contact(node, sent.place)
-    return AcceptedReports(len(reports), len(sent.reports) - len(reports))
+        note_contact(node, message.place)
+    return AcceptedReports(taken=len(reports), ignored=len(message.reports) - len(reports))
 
 
 def note_contact(node: Node, location: str) -> None:
@@ -72,13 +73,15 @@ def note_contact(node: Node, location: str) -> None:
 
 
 def location_statuses(node: Node) -> dict[str, LocationStatus]:
-    """Every location by name: the configured locations, and the location of each node, which needs no object."""
+    """The status of every location, by name. Each node is a location too, even if no object declares it."""
     config = node.config
     locations = {name: Location(name=name) for name in (node.place, *config.nodes)}
     locations.update(config.location_documents)
-    monitors = [config.monitors[ref.monitor] for address in config.addresses.values() for ref in address.monitors]
+    monitors = []  # one entry for each health check
+    for address in config.addresses.values():
+        monitors += [config.monitors[ref.monitor] for ref in address.monitors]
     check_counts = Counter(name for name in locations for monitor in monitors if runs_at(monitor, name))
-    reporting = node.health.reporting_locations(time.time())
+    reporting_locations = node.health.reporting_locations(time.time())
     return {
         name: LocationStatus(
             name,
@@ -88,7 +91,7 @@ def location_statuses(node: Node) -> dict[str, LocationStatus]:
             here=name == node.place,
             tasks=check_counts[name],
             heard=node.health.last_contact.get(name),
-            silent=check_counts[name] > 0 and name not in reporting,
+            silent=check_counts[name] > 0 and name not in reporting_locations,
             node=name == node.place or name in config.nodes,
             lines=lines_of_location(name, config),
         )
@@ -97,7 +100,7 @@ def location_statuses(node: Node) -> dict[str, LocationStatus]:
 
 
 def checks(node: Node, addresses: Sequence[str], last: int) -> tuple[CheckedTask, ...]:
-    """The `last` results of each health check of these addresses at each location; raises NotFound."""
+    """The newest results of each check of these addresses at each location, `last` for each. Raises NotFound."""
     for name in addresses:
         if name not in node.config.addresses:
             raise NotFound(Reason("not_found", kind="address", name=name))
@@ -111,21 +114,24 @@ def _require_agent(node: Node, location: str) -> None:
         raise NotFound(f"there is no location {location}: add it to `places` in the configuration first")
 
 
-def _reports(node: Node, sent: Reports, now: float) -> Iterable[Report]:
-    for report in sent.reports:
-        assigned = assignment_of(report.task, node.applied, sent.place)
-        if assigned and assigned.endpoint == report.endpoint:
-            yield report.report(sent.place, now, lasts(assigned.monitor))
+def _reports(node: Node, message: Reports, now: float) -> Iterable[Report]:
+    for report in message.reports:
+        assignment = assignment_of(report.task, node.applied, message.place)
+        if assignment and assignment.endpoint == report.endpoint:
+            yield report.report(message.place, now, lasts(assignment.monitor))
 
 
-def _host_news(node: Node, sent: Reports, now: float) -> Iterator[HostNews]:
-    """The lookups in a message. Only nodes ask with client subnets and change serials, so agents cannot send that."""
-    is_node = sent.place in node.config.nodes
-    for report in sent.lookups:
+def _host_news(node: Node, message: Reports, now: float) -> Iterator[HostNews]:
+    """The lookups of flattened hosts in a message, and the offsets of zone serials.
+
+    Only nodes make lookups with a client subnet and change serials. If an agent sends these, they are ignored.
+    """
+    is_node = message.place in node.config.nodes
+    for report in message.lookups:
         if is_node or not report.line:
-            yield report.lookup(sent.place, now)
+            yield report.lookup(message.place, now)
     if is_node:
-        yield from (SerialOffset(zone, offset) for zone, offset in sent.serial_offsets.items())
+        yield from (SerialOffset(zone, offset) for zone, offset in message.serial_offsets.items())
 
 
 def _results(node: Node, name: str, last: int) -> Iterator[CheckedTask]:

@@ -1,5 +1,5 @@
-"""Objects that are in no file: the token of the state folder, the secret for DNS cookies (RFC 7873), and the release of
-the brake."""
+"""Internal objects, which no configuration file declares: the token of the state folder, the secret for DNS cookies
+(RFC 7873), and the release of the brake."""
 
 from __future__ import annotations
 
@@ -19,9 +19,9 @@ from trunkline.store.document_codec import edit_of
 
 
 async def create_internal_documents(store: Store, secret: str, name: str = LOCAL) -> None:
-    """Writes what is missing; `secret` opens the API of this store from then on, as the token of that name.
+    """Stores the token `name` with this `secret`, and a cookie secret, unless the store already has them.
 
-    A saved snapshot may wait for this before it answers, so no other documents are read.
+    A starting node may wait for this before it answers from its saved snapshot, so no other documents are read.
     """
     contents = await store.read(Token.kind, CookieSecret.kind)
     edits: dict[str, Edit] = {}

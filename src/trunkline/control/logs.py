@@ -36,7 +36,8 @@ from trunkline.store.json_object import fields_of
 T = TypeVar("T", bound=Logged)
 
 MAX_NAMES_PER_MOMENT = 500
-"""Access domains that are listed for one moment. The number is divided equally among the moment's changes."""
+"""The most access domains that are listed for one moment: a time at which answers changed. The number is divided
+equally among the moment's changes."""
 
 
 class _Log(NamedTuple):
@@ -73,9 +74,10 @@ def _fields(log: _Log, entry: LogEntry) -> dict[str, Any]:
 
 
 async def read_moments(node: Node, *, first: str | None, limit: int, **filters: Any) -> tuple[LoggedMoment, ...]:
-    """The changed answers by time, newest first. Access domains whose name contains `first` lead each list.
+    """The moments at which answers changed, newest first. Access domains whose name contains `first` are listed first.
 
-    Earlier releases logged only single changes, so the moments of that time are built from these changes.
+    Earlier releases logged no moments, only the change of each single answer (a switch). For that period, the moments
+    are built from the switches.
     """
     store = node.store
     moments = list(await store.read_log(MOMENT, limit=limit, **filters))
@@ -88,7 +90,7 @@ async def read_moments(node: Node, *, first: str | None, limit: int, **filters: 
         at = latest_switches[0].at
         filters["until"] = _just_before(at)
         if await store.read_log(MOMENT, since=at, until=at, limit=1):
-            continue  # it was on the previous page
+            continue  # these switches have a logged moment, which the previous page has returned
         switches = await store.read_log(SWITCH, since=at, until=at, limit=MAX_CHANGES)
         moment = await asyncio.to_thread(_moment_of_switches, switches)
         moments.append(replace(moment, number=switches[-1].number))
@@ -113,18 +115,30 @@ def _logged_moment(entry: LogEntry, preferred_text: str) -> LoggedMoment:
     max_names = MAX_NAMES_PER_MOMENT // len(body["changes"])
     changes = tuple(_changed_answers(group, preferred_text, max_names) for group in body["changes"])
     return LoggedMoment(
-        entry.number, entry.at, entry.kind, entry.key, body["count"], body["is_complete"], changes, body["left_out"]
+        number=entry.number,
+        at=entry.at,
+        kind=entry.kind,
+        key=entry.key,
+        count=body["count"],
+        is_complete=body["is_complete"],
+        changes=changes,
+        left_out=body["left_out"],
     )
 
 
 def _changed_answers(group: Mapping[str, Any], preferred_text: str, max_names: int) -> ChangedAnswers:
     names = group["access_domains"]
     if preferred_text:
-        names = sorted(names, key=lambda name: preferred_text not in name)
-    before = tuple(group["before"])
-    after = tuple(group["after"])
-    reason = read_reason(group["reason"], group["because"])
-    return ChangedAnswers(group["line"], before, after, group["because"], reason, len(names), tuple(names[:max_names]))
+        names = sorted(names, key=lambda name: preferred_text not in name)  # False sorts first
+    return ChangedAnswers(
+        line=group["line"],
+        before=tuple(group["before"]),
+        after=tuple(group["after"]),
+        because=group["because"],
+        reason=read_reason(group["reason"], group["because"]),
+        count=len(names),
+        access_domains=tuple(names[:max_names]),
+    )
 
 
 async def history(node: Node, *, reader: Role, changes: int | None = None, **filters: Any) -> tuple[HistoryEntry, ...]:
@@ -146,8 +160,10 @@ async def history(node: Node, *, reader: Role, changes: int | None = None, **fil
 
 
 def _without_equal_fields(change: RecordedChange) -> RecordedChange:
-    """The change with only the fields that differ, and the required fields. These keep the objects valid, so that the
-    defaults of missing fields are known."""
+    """The change with only the fields that differ, and the required fields.
+
+    The required fields keep both bodies valid, so that a client can parse them to find the defaults of missing fields.
+    """
     if change.before is None or change.after is None:
         return change
     all_names = change.before.keys() | change.after.keys()

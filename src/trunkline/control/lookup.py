@@ -1,4 +1,4 @@
-"""Finds the object or line that an operator means by a common name, and follows references between objects."""
+"""Finds the object or line that a user's text refers to, and follows references between objects."""
 
 from __future__ import annotations
 
@@ -97,15 +97,17 @@ def references(config: Config, kind: str, name: str) -> References:
     reached_from = _walk([start], lambda key: sorted(_direct_referrers(config, *key)))
     referrers = []
     for key, previous in reached_from.items():
-        if previous is not None:
+        if previous is not None:  # only the object itself has no predecessor
             through = "" if previous == start else " ".join(previous)
-            referrers.append(Referrer(*key, through))
+            referrers.append(Referrer(*key, through=through))
     return References(kind, name, tuple(referrers))
 
 
 def dependencies(config: Config, keys: Iterable[Key]) -> list[Key]:
-    """The objects with these keys, then everything that they use, directly or not, and the overrides of addresses.
-    Objects that do not exist are left out."""
+    """The given keys, followed by the keys of all objects that they use, directly or through others.
+
+    An address counts as using its override. Objects that do not exist are left out.
+    """
 
     def existing(keys: Iterable[Key]) -> list[Key]:
         return [key for key in keys if key in config.documents]

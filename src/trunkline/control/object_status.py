@@ -1,6 +1,6 @@
 """The current status of single monitors, addresses, pools and access domains.
 
-It describes the configuration that answers are based on, so most functions raise NotReady before there are answers.
+A status describes the configuration that the node answers from, so most functions raise NotReady before it answers.
 """
 
 from __future__ import annotations
@@ -40,10 +40,10 @@ from trunkline.results.status import (
 from trunkline.steering.choose import active_member
 
 MAX_NAMED_REFERRERS = 3
-"""Direct references that a status names."""
+"""The most referrers that a status lists by name."""
 
 _PLACEHOLDER_REASON = Reason("not_checked")
-"""Monitors are sorted and filtered by their health alone, so their statuses need no real reason."""
+"""The reason in the results of `monitor_statuses`. They are only sorted and filtered by health, so it is not shown."""
 
 
 def monitor(node: Node, name: str) -> MonitorStatus:
@@ -123,11 +123,11 @@ def pool(node: Node, name: str) -> PoolStatus:
 
 
 def domain_dependencies(node: Node, key: str) -> tuple[object, ...] | None:
-    """The objects that an access domain's status depends on; None if unknown. While they stay the same objects, the
-    status does not change.
+    """The Python objects from which an access domain's status is computed; None if they are unknown. A cached status
+    stays valid as long as these are the same objects.
 
     The choices stand for its pools, their addresses, their health and the line table: any change of these creates new
-    choices. Monitors decide how long a failover takes, and zones decide whether a CNAME record leads somewhere.
+    choices. Monitors decide how long a failover takes, and `dead_end` says whether a CNAME record leads nowhere.
     """
     compiled = node.published.compiled
     choices = compiled.choices.get(key)
@@ -166,7 +166,7 @@ def access_domain(node: Node, key: str) -> DomainStatus:
 
 
 def changed_statuses(node: Node, changed_keys: Set[Key], max_rows: int) -> ChangedStatuses | None:
-    """The statuses of the objects among these that exist, in order of key; None if there are more than `max_rows`.
+    """The statuses of the changed objects that still exist, sorted by key; None if there are more than `max_rows`.
 
     Addresses with overrides are always included: whether access domains still answer with them depends on other
     addresses.
@@ -189,14 +189,17 @@ STATUSES: Mapping[str, tuple[type, Callable[[Node, str], object]]] = {
     Pool.kind: (PoolStatus, pool),
     AccessDomain.kind: (DomainStatus, access_domain),
 }
-"""Kind → type of its status, and the function that returns it."""
+"""For each kind: the type of its status, and the function that returns the status of one object."""
 
 
 def monitor_statuses(node: Node) -> Mapping[str, Status]:
     """The health of every monitor. Thread-safe."""
     config = node.published.compiled.config
-    by_health = {health: Status(health, health is not Health.EXCEPTIONAL, _PLACEHOLDER_REASON) for health in Health}
-    return {name: by_health[_health(_count_states(node, config, name))] for name in config.monitors}
+    status_by_health = {
+        health: Status(health, available=health is not Health.EXCEPTIONAL, reason=_PLACEHOLDER_REASON)
+        for health in Health
+    }
+    return {name: status_by_health[_health(_count_states(node, config, name))] for name in config.monitors}
 
 
 def direct_referrers(config: Config, kind: str, key: str) -> DirectReferrers:
@@ -233,18 +236,20 @@ def _answered_with(published: EngineState, key: str) -> Iterator[str]:
 
 def _lines(status: Status) -> tuple[LineHealth, ...]:
     return tuple(
-        LineHealth(line, str(on_line.health), on_line.available, on_line.because, on_line.reason)
-        for line, on_line in status.lines
+        LineHealth(line, str(line_status.health), line_status.available, line_status.because, line_status.reason)
+        for line, line_status in status.lines
     )
 
 
 def _held_reason(node: Node, name: str) -> Reason | None:
     """What the checks of an address find now, if the brake keeps its earlier status in answers; otherwise None."""
     held = node.publisher.held
-    checked = node.publisher.current.addresses.get(name)
-    if held is None or checked is None or name not in held.statuses:
+    checked_status = node.publisher.current.addresses.get(name)
+    if held is None or checked_status is None or name not in held.statuses:
         return None
-    return Reason("held_failing" if checked.health is Health.EXCEPTIONAL else "held_passing", cause=checked.reason)
+    return Reason(
+        "held_failing" if checked_status.health is Health.EXCEPTIONAL else "held_passing", cause=checked_status.reason
+    )
 
 
 def _task(node: Node, task: Task, endpoint: str | None) -> TaskStatus:
@@ -256,15 +261,15 @@ def _task(node: Node, task: Task, endpoint: str | None) -> TaskStatus:
     )
     since = max((report.since for report in reports if report.since), default=None)
     return TaskStatus(
-        task.monitor,
-        task.port,
-        str(verdict.state),
-        verdict.detail,
-        verdict.reason,
-        since,
-        verdict.stale,
-        reports,
-        endpoint,
+        monitor=task.monitor,
+        port=task.port,
+        state=str(verdict.state),
+        detail=verdict.detail,
+        reason=verdict.reason,
+        since=since,
+        stale=verdict.stale,
+        places=reports,
+        endpoint=endpoint,
     )
 
 

@@ -15,29 +15,35 @@ from trunkline.results.hosts import ResolvedHost
 
 
 def hosts_of_address(node: Node, address: Address) -> Iterator[ResolvedHost]:
-    """The results for each type and line of an address; none if it is not flattened."""
+    """Yields what a flattened address resolves to, for each record type and line. Other addresses yield nothing."""
     if not address.flatten:
         return
     published = node.published
     for host in published.compiled.config.hosts_of(address):
         resolution = published.availability.resolutions.of(host)
-        for line in [line for line, _ in resolution.results] or [DEFAULT]:
-            yield _described(node, host, address.name, chain(line), resolution.same_for if line == DEFAULT else ())
+        lines = [line for line, _ in resolution.results] or [DEFAULT]
+        for line in lines:
+            same_for = resolution.same_for if line == DEFAULT else ()
+            yield _described(node, host, address.name, client_lines=chain(line), same_for=same_for)
 
 
 def host_for_client(node: Node, host: Host, address: str, client_lines: Sequence[str]) -> ResolvedHost:
     """The result for a client on these lines. `address` is the name of the flattened address; empty for an ALIAS."""
     resolution = node.published.availability.resolutions.of(host)
-    narrower_lines = client_lines[: client_lines.index(resolution.line_for(client_lines))]
-    return _described(
-        node, host, address, client_lines, [line for line in narrower_lines if line in resolution.same_for]
-    )
+    result_line = resolution.line_for(client_lines)
+    narrower_lines = client_lines[: client_lines.index(result_line)]  # the most specific lines come first
+    same_for = [line for line in narrower_lines if line in resolution.same_for]
+    return _described(node, host, address, client_lines, same_for)
 
 
 def _described(
     node: Node, host: Host, address: str, client_lines: Sequence[str], same_for: Sequence[str]
 ) -> ResolvedHost:
-    """`same_for` are the lines to name that have no result because their client subnet made no difference."""
+    """What the host resolves to for a client on these lines.
+
+    `same_for` are lines that have no result of their own, because a lookup with their client subnet gave the same
+    result. The reason names them.
+    """
     availability = node.published.availability
     resolution = availability.resolutions.of(host)
     line = resolution.line_for(client_lines)
@@ -96,7 +102,10 @@ def _down_among(ips: Sequence[str], status: Status | None, client_lines: Sequenc
 
 
 def _time_of(node: Node, host: Host, line: str, result: HostResult) -> float | None:
-    """When the lookup behind a result last succeeded. Results have no time, so that they change only with answers."""
+    """When the lookup behind a result last succeeded.
+
+    The time is not stored in the result, so that a result changes only when its IP addresses do.
+    """
     subnet_line = line if result.by_subnet else ""
     for lookup in node.hosts.lookups_of(host):
         if (lookup.location, lookup.line) == (result.location, subnet_line):

@@ -31,7 +31,8 @@ ALL = VIEWERS | AGENTS | REPLICAS
 OPERATOR_KINDS = frozenset(
     model.kind for model in (Zone, Monitor, Address, Pool, AccessDomain, CustomLine, Override, Maintenance, Location)
 )
-"""Kinds that operators write. Settings affect the whole node, and contact groups contain secrets."""
+"""The kinds that operators may write. Two kinds are left to admins: settings, which affect the whole node, and contact
+groups, which contain secrets."""
 
 OPERATOR_INTERNAL_KINDS = frozenset({BrakeRelease.kind, ZoneKeys.kind})
 """Internal objects that operators write when they release the brake or roll a key."""
@@ -40,7 +41,7 @@ VIEWER_KINDS = OPERATOR_KINDS | {Settings.kind}
 """Kinds that viewers read. Other kinds are for admins."""
 
 MAX_NAMED_OBJECTS = 10
-"""Objects that an error message names. The others are only counted."""
+"""The most objects that an error message names. The others are only counted."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,9 +52,9 @@ class Principal:
     """The author that the history shows."""
     role: Role
     expires: float | None = None
-    """When its token expires, in seconds since the epoch; None: never."""
+    """When its token expires, in seconds since the epoch; None if it never does."""
     location: str | None = None
-    """The only location that it may send reports for; None: any."""
+    """The only location that it may send reports for; None if it may send them for any location."""
 
 
 def readers(kind: str) -> frozenset[Role]:
@@ -74,12 +75,13 @@ def reads_secrets(role: Role, kind: str) -> bool:
 def authorise(principal: Principal, changed_keys: Sequence[Key]) -> None:
     """Raises Forbidden, naming the objects that the principal may not change.
 
-    Internal objects that follow a change of the configuration need no permission of their own: an operator who renames
-    a location also moves the tokens of its agents.
+    If a change includes objects of the configuration, the internal objects that change along with them need no
+    permission of their own. For example, an operator who renames a location also moves the tokens of its agents.
     """
     changed_kinds = {kind for kind, _ in changed_keys}
     configured_kinds = changed_kinds & SECTION_OF.keys()
-    forbidden_kinds = {kind for kind in configured_kinds or changed_kinds if principal.role not in writers(kind)}
+    checked_kinds = configured_kinds or changed_kinds
+    forbidden_kinds = {kind for kind in checked_kinds if principal.role not in writers(kind)}
     if forbidden_kinds:
         forbidden = [(kind, name) for kind, name in changed_keys if kind in forbidden_kinds]
         sufficient_roles = frozenset.intersection(*map(writers, forbidden_kinds))

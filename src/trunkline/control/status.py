@@ -80,14 +80,22 @@ def brake_status(node: Node) -> BrakeStatus:
     held = node.publisher.held
     brake = node.config.settings.brake
     if held is None:
-        return BrakeStatus(False, None, "", None, (), brake.per_cent, brake.window)
+        return BrakeStatus(
+            held=False, since=None, because="", reason=None, addresses=(), per_cent=brake.per_cent, window=brake.window
+        )
     return BrakeStatus(
-        True, held.since, str(held.reason), held.reason, tuple(sorted(held.statuses)), brake.per_cent, brake.window
+        held=True,
+        since=held.since,
+        because=str(held.reason),
+        reason=held.reason,
+        addresses=tuple(sorted(held.statuses)),
+        per_cent=brake.per_cent,
+        window=brake.window,
     )
 
 
 def summary(node: Node) -> Summary:
-    """Counts the objects of the newest configuration, and the statuses of the configuration that is answered from."""
+    """Counts the objects in the newest configuration, and the statuses in the one that the node answers from."""
     config = node.config
     locations = {node.place, *config.locations}
     location_counts = {
@@ -115,7 +123,7 @@ def statuses(node: Node, kind: str) -> Mapping[str, Status]:
 
 
 def by_severity(status_by_key: Mapping[str, Status]) -> list[str]:
-    """The keys of objects that are down, then of degraded ones, then of the others; otherwise in the given order."""
+    """The keys sorted by health: down first, then degraded, then all others. Equal ones keep their order."""
 
     def rank(key: str) -> int:
         status = status_by_key[key]
@@ -162,21 +170,24 @@ def _count_objects(node: Node) -> dict[str, int]:
 def zone_status(
     config: Config, name: str, access_domains: Mapping[str, int], failures: Mapping[str, Reason]
 ) -> ZoneStatus:
-    """One zone. `failures` has the secondary servers that could not be notified, and why."""
+    """The status of one zone. `access_domains` is the result of `domains_by_zone`. `failures` has the secondary servers
+    that could not be notified, and why."""
     zone = config.zones[name]
     unconfirmed = tuple(UnconfirmedSerial(server, str(reason), reason) for server, reason in failures.items())
     return ZoneStatus(name, zone.remark, len(zone.records), access_domains.get(name, 0), unconfirmed)
 
 
 def domains_by_zone(config: Config) -> Mapping[str, int]:
-    """Zone → number of its access domains."""
+    """The number of access domains in each zone, by the zone's name."""
     zone_name_of = zone_finder(config)
     return Counter(zone_name_of(domain.name) for domain in config.access_domains.values())
 
 
 def zone_finder(config: Config) -> Callable[[str], str]:
-    """A function that returns the zone name for a domain name, or "". Most names share a few parents, so it looks up
-    the zone once for each parent."""
+    """Returns a function that finds the name of the zone for a domain name, or "" if there is no such zone.
+
+    Most names share a few parents, so the function looks up the zone only once for each parent.
+    """
     zones = config.zones
 
     @cache
@@ -217,7 +228,7 @@ def _find(published: EngineState, current: Availability, held: Collection[str]) 
 
 
 def _since(node: Node, incident: Incident) -> float | None:
-    """When an operator took the address out, or when the last of its checks began to fail."""
+    """When an incident began: when an operator set the address's override, or when its last check began to fail."""
     config = node.compiled_config
     address = config.addresses.get(incident.name) if incident.kind == "address" else None
     if address is None:

@@ -22,7 +22,7 @@ from trunkline.store.contract import Contents, Edit
 from trunkline.store.document_codec import edit_of
 
 LOCAL = "local"
-"""The name of the token in the state folder, for everyone who may read that folder."""
+"""The name of the token whose secret is in the state folder. Anyone who may read that folder can use it."""
 
 
 SECRET_BYTES = 24
@@ -72,7 +72,10 @@ def create_token(
 
 
 def has_secret(config: Config, name: str, secret: str) -> bool:
-    """Whether the token of that name has this secret. After a repeated request it has the first request's secret."""
+    """Whether the token of that name has this secret.
+
+    It does not after a repeated request to create the token: the token keeps the secret of the first request.
+    """
     token = config.tokens.get(name)
     return token is not None and token.hash == _hash(secret)
 
@@ -120,11 +123,11 @@ def local_secret(path: Path) -> str:
 
 
 def missing_token(contents: Contents, secret: str, name: str) -> Edit | None:
-    """The edit that lets this secret open the API, if it is needed."""
+    """The edit that stores an admin token with this name and secret; None if the store already has that token."""
     for stored in contents.documents:
         if (stored.kind, stored.key) == (Token.kind, name) and stored.body.get("hash") == _hash(secret):
             return None
-    return edit_of(_token(name, secret, None, Role.ADMIN, None))
+    return edit_of(_token(name, secret, expires=None, role=Role.ADMIN, location=None))
 
 
 def _token(name: str, secret: str, expires: float | None, role: Role, location: str | None) -> Token:

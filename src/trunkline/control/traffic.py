@@ -20,8 +20,10 @@ ROUNDING_ERROR = 0.0015
 def present_loads(
     meter: QueryMeter, published: EngineState, addresses: Collection[str], pools: Collection[str]
 ) -> Loads:
-    """The load of these addresses, and of these pools and their addresses. If both are empty, the load of all that get
-    queries. Raises NotFound."""
+    """The query rates of these addresses, and of these pools and their addresses. Raises NotFound.
+
+    If no address and no pool is given, the result has all addresses and pools that get queries.
+    """
     config = published.compiled.config
     for kind, names in (("address", addresses), ("pool", pools)):
         for name in names:
@@ -36,43 +38,43 @@ def present_loads(
         addresses = queries.addresses
         pools = queries.pools
     address_loads = [
-        Load(name, counted.rate(queries.addresses.get(name, 0)), None, _capacity(config, name))
+        Load(name, now=counted.rate(queries.addresses.get(name, 0)), capacity=_capacity(config, name))
         for name in set(addresses)
     ]
     pool_loads = [Load(name, counted.rate(queries.pools.get(name, 0))) for name in set(pools)]
     return Loads(
-        round(counted.seconds, 1),
-        _largest_first(address_loads),
-        _largest_first(pool_loads),
-        counted.rate(queries.estimated),
-        counted.rate(counted.left_out),
-        counted.rate(queries.sticky),
+        seconds=round(counted.seconds, 1),
+        addresses=_largest_first(address_loads),
+        pools=_largest_first(pool_loads),
+        estimated=counted.rate(queries.estimated),
+        left_out=counted.rate(counted.left_out),
+        sticky=counted.rate(queries.sticky),
     )
 
 
 def changed_loads(counted: Counted, published: EngineState, compiler: Compiler, compiled: Compiled) -> Loads:
-    """The addresses and pools whose load or capacity differs if the node answers from `compiled`."""
+    """The addresses and pools whose query rate or capacity would change if the node answered from `compiled`."""
     before = divide(counted.counts, published.compiled, published.compiler.table)
     after = divide(counted.counts, compiled, compiler.table)
     address_loads = []
     for load in _compare(counted, before.addresses, after.addresses):
         capacity = _capacity(compiled.config, load.name)
         if _has_changed(load) or capacity != _capacity(published.compiled.config, load.name):
-            address_loads.append(Load(load.name, load.now, load.rate, capacity))
+            address_loads.append(Load(load.name, now=load.now, then=load.rate, capacity=capacity))
     pool_loads = [load for load in _compare(counted, before.pools, after.pools) if _has_changed(load)]
     return Loads(
-        round(counted.seconds, 1),
-        _largest_first(address_loads),
-        _largest_first(pool_loads),
-        counted.rate(max(before.estimated, after.estimated)),
-        counted.rate(counted.left_out),
-        counted.rate(max(before.sticky, after.sticky)),
+        seconds=round(counted.seconds, 1),
+        addresses=_largest_first(address_loads),
+        pools=_largest_first(pool_loads),
+        estimated=counted.rate(max(before.estimated, after.estimated)),
+        left_out=counted.rate(counted.left_out),
+        sticky=counted.rate(max(before.sticky, after.sticky)),
     )
 
 
 def _compare(counted: Counted, before: Mapping[str, float], after: Mapping[str, float]) -> Iterable[Load]:
     for name in before.keys() | after.keys():
-        yield Load(name, counted.rate(before.get(name, 0)), counted.rate(after.get(name, 0)))
+        yield Load(name, now=counted.rate(before.get(name, 0)), then=counted.rate(after.get(name, 0)))
 
 
 def _has_changed(load: Load) -> bool:

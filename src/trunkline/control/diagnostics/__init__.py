@@ -1,1 +1,1 @@
-"""Explains, probes and simulates answers; nothing here changes anything."""
+"""Explains, probes and simulates answers. No function in this package changes anything."""

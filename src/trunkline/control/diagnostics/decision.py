@@ -88,18 +88,19 @@ class Decision:
     domain: AccessDomain
     choice: Choice
     seen: Availability
-    """The availability that the choice follows from."""
+    """The availability as it applies to the client's lines. The choice was made from it."""
     line: str | None
-    """The line that selected the members of a list. If no line did, and health differs by line, this is the line whose
-    health counted."""
+    """The client's line that decided the choice. If the policy used no line, but health differs by line, this is the
+    line whose health was used."""
     not_chosen: MemberReasons = field(default_factory=dict)
-    """Why the policy `fastest`, or a sticky list, has not chosen available members."""
+    """Why available members were not chosen, if the policy `fastest` or a sticky list passed them over."""
 
 
 def keys_of(config: Config, names: Iterable[str], type_: str) -> Iterator[str]:
-    """The access domains that could answer one of these names: the name itself, then wildcards, the closest first.
+    """Yields the keys of the access domains that could answer these names, whether or not they exist.
 
-    An existing name, and its closest existing ancestor, hide the wildcards above them (RFC 4592 section 3.3.1).
+    For each name, the name itself comes first, and then its wildcards, the closest first. A name that exists hides all
+    wildcards above it, from itself and from the names below it (RFC 4592 section 3.3.1).
     """
     for name in names:
         yield from _keys_at(config, name, type_)
@@ -110,7 +111,7 @@ def keys_of(config: Config, names: Iterable[str], type_: str) -> Iterator[str]:
 
 
 def _keys_at(config: Config, owner: str, type_: str) -> Iterator[str]:
-    """The access domains with this name that could answer the type.
+    """Yields the keys of the access domains with the name `owner` that could answer a query of this type.
 
     An access domain of type CNAME answers every query type. An access domain of type A or AAAA answers other types too,
     if its addresses are domain names and the zone has no records of the queried type.
@@ -127,64 +128,67 @@ def _keys_at(config: Config, owner: str, type_: str) -> Iterator[str]:
 def _cname_can_answer(config: Config, owner: str, type_: str) -> bool:
     """Whether the zone has no records of this name and type, so that a CNAME can answer in their place."""
     zone = config.zone_of(owner)
-    queried = dns.rdatatype.from_text(type_)
-    if zone is None or queried in ALLOWED_WITH_CNAME - {RdataType.CNAME}:
+    queried_type = dns.rdatatype.from_text(type_)
+    if zone is None or queried_type in ALLOWED_WITH_CNAME - {RdataType.CNAME}:
         return False
-    return not zone.contents.has(parse_name(owner), queried)
+    return not zone.contents.has(parse_name(owner), queried_type)
 
 
 def find_decision(state: DecisionState, names: Iterable[str], type_: str, match: Match) -> Decision | None:
-    """The choice behind the first of these names that has an access domain or a wildcard."""
+    """The decision of the first access domain that answers one of these names; None if no access domain does.
+
+    `match` has the client's lines.
+    """
     config = state.config
     for key in keys_of(config, names, type_):
         domain = config.access_domains.get(key)
         if domain is None:
             continue
         deciding = deciding_lines(domain, config, state.availability)
-        view = tuple(line for line in match.lines if line in deciding)
+        view = tuple(line for line in match.lines if line in deciding)  # the client's lines that affect this domain
         choice = state.choice(domain, view)
         if choice and (domain.type in (type_, CNAME) or choice.is_alias):
             lines_with_own_health = split_lines(domain, config, state.availability)
             health_line = next((line for line in view if line in lines_with_own_health), None)
             availability = seen_by(view, domain, config, state.availability)
-            return Decision(domain, choice, availability, choice.line or health_line)
+            return Decision(domain, choice, seen=availability, line=choice.line or health_line)
     return None
 
 
 def with_present_times(state: DecisionState, decision: Decision, match: Match) -> Decision:
-    """The decision with the times of the policy `fastest` in its reasons, if they are known."""
+    """Adds the currently measured response times to the reasons of a decision by the policy `fastest`."""
     if state.ranker is None:
         return decision
     measure = partial(state.ranker.measurements, client_lines=match.lines)
-    choice, slower = with_times(decision.choice, decision.domain, state.config, measure)
-    return replace(decision, choice=choice, not_chosen=slower)
+    choice, not_chosen_reasons = with_times(decision.choice, decision.domain, state.config, measure)
+    return replace(decision, choice=choice, not_chosen=not_chosen_reasons)
 
 
 def for_client(decision: Decision, client: str) -> Decision:
-    """The decision with only those members of sticky lists that this IP address gets."""
+    """Narrows each sticky list in the decision down to the member that the IP address `client` gets."""
     choice, not_drawn = for_network(decision.choice, client)
     return replace(decision, choice=choice, not_chosen=decision.not_chosen | not_drawn)
 
 
 def why_unsteered(config: Config, names: Sequence[str], type_: str) -> Reason:
     """Why no access domain answered. `names` begins with the queried name, followed by CNAME targets."""
-    queried = names[0]
-    zone = config.zone_of(queried)
+    queried_name = names[0]
+    zone = config.zone_of(queried_name)
     if zone is None:
-        return Reason("no_zone", name=queried)
-    records = Reason("zone_records", zone=zone.name)
+        return Reason("no_zone", name=queried_name)
+    records_step = Reason("zone_records", zone=zone.name)
     for key in keys_of(config, names, type_):
         if key.endswith((f"/{type_}", f"/{CNAME}")) and key in config.access_domains:
             code = "access_domain_empty" if config.access_domains[key].enabled else "access_domain_disabled"
-            return steps(Reason(code, access_domain=key), records)
-    cause = _why_no_wildcard(config, queried) or Reason("no_access_domain", name=queried, type=type_)
-    return steps(cause, records)
+            return steps(Reason(code, access_domain=key), records_step)
+    cause = _why_no_wildcard(config, queried_name) or Reason("no_access_domain", name=queried_name, type=type_)
+    return steps(cause, records_step)
 
 
-def _why_no_wildcard(config: Config, queried: str) -> Reason | None:
-    """A reason that names the existing name that hides a wildcard from the queried name; None if none is hidden."""
+def _why_no_wildcard(config: Config, queried_name: str) -> Reason | None:
+    """Why a wildcard does not answer the queried name: which existing name hides it. None if no wildcard is hidden."""
     hiding_name: str | None = None
-    for child, parent in pairwise(with_parents(queried)):
+    for child, parent in pairwise(with_parents(queried_name)):
         hiding_name = hiding_name or existing_name(child, config)
         if wildcard := wildcard_below(parent, config):
             return Reason("wildcard_hidden", access_domain=wildcard, name=hiding_name) if hiding_name else None
@@ -203,15 +207,23 @@ def _considered_pool(state: DecisionState, ref: PoolReference, decision: Decisio
     choice = decision.choice
     chosen = next((pool for pool in choice.pools if pool.name == ref.pool), None)
     chosen_names = tuple(pool.name for pool in choice.pools)
-    first = _comes_first(ref.pool, chosen_names, order)
+    comes_first = _comes_first(ref.pool, chosen_names, order)
     if chosen:
         reason = chosen.reason
-    elif status.available and ("", ref.pool) in decision.not_chosen:
+    elif status.available and ("", ref.pool) in decision.not_chosen:  # the key of a pool in MemberReasons
         reason = decision.not_chosen["", ref.pool]
     else:
-        reason = why_not(ref, status, decision.domain.policy, choice.served, chosen_names, first=first)
-    row = Considered(ref.pool, chosen is not None, status.available, str(status.health), str(reason), reason, ref.lines)
-    return replace(row, addresses=tuple(_addresses(state, decision, ref.pool, chosen)))
+        reason = why_not(ref, status, decision.domain.policy, choice.served, chosen_names, first=comes_first)
+    return Considered(
+        name=ref.pool,
+        chosen=chosen is not None,
+        available=status.available,
+        health=str(status.health),
+        because=str(reason),
+        reason=reason,
+        lines=ref.lines,
+        addresses=tuple(_addresses(state, decision, ref.pool, chosen)),
+    )
 
 
 def _addresses(
@@ -231,17 +243,27 @@ def _addresses(
         elif chosen and not is_chosen:
             first = _comes_first(ref.address, chosen_names, order)
             reason = why_not(ref, status, config.pools[pool_name].policy, chosen.served, chosen_names, first=first)
-        overall = state.availability.addresses[ref.address]
-        if overall.is_split:
-            reason = overall.reason if reason is status.reason else several([reason, overall.reason])
-        health = str(status.health)
-        endpoint = config.addresses[ref.address].endpoint
-        yield Considered(ref.address, is_chosen, status.available, health, str(reason), reason, ref.lines, endpoint)
+        status_on_all_lines = state.availability.addresses[ref.address]
+        if status_on_all_lines.is_split:  # the address is up for some lines and down for others, so name them
+            split_reason = status_on_all_lines.reason
+            reason = split_reason if reason is status.reason else several([reason, split_reason])
+        yield Considered(
+            name=ref.address,
+            chosen=is_chosen,
+            available=status.available,
+            health=str(status.health),
+            because=str(reason),
+            reason=reason,
+            lines=ref.lines,
+            endpoint=config.addresses[ref.address].endpoint,
+        )
 
 
 def _comes_first(name: str, chosen: Sequence[str], order: Sequence[str]) -> bool:
-    """Whether `name` is before everything that was chosen. This happens only if the policy does not return to an
-    earlier member when it recovers."""
+    """Whether the member `name` comes before all chosen members in `order`.
+
+    For an available member, this happens only if the policy does not return to an earlier member that recovers.
+    """
     if not chosen:
         return False
     first_chosen = min(order.index(member) for member in chosen)
@@ -249,29 +271,31 @@ def _comes_first(name: str, chosen: Sequence[str], order: Sequence[str]) -> bool
 
 
 def drain_or_disable(state: DecisionState, decision: Decision, lines: Sequence[str]) -> Reason | None:
-    """Compares draining the client's pool with disabling it. Returns the pools that a client on these lines would get
-    in each case; None if they are the same.
+    """Compares draining the client's pool with disabling it. Returns a reason that names the pools that a client on
+    these lines would get in each case; None if both cases give the same pools.
 
     A drained pool keeps its lines, so its clients get the line `default`, as if the pool were down. A disabled pool has
     no lines, so its clients get the next wider line, such as the line of the whole carrier.
     """
     domain = decision.domain
     config = state.config
-    lines_of = {ref.pool: frozenset(map(canonical, ref.lines)) for ref in domain.pools}
-    configured_lines = frozenset().union(*lines_of.values())
+    lines_by_pool = {ref.pool: frozenset(map(canonical, ref.lines)) for ref in domain.pools}
+    configured_lines = frozenset().union(*lines_by_pool.values())
     line = next((line for line in lines if line in configured_lines), None)
     if line is None or not find_policy(domain.policy).by_line:
         return None
-    refs_on_line = [ref for ref in domain.pools if line in lines_of[ref.pool]]
+    refs_on_line = [ref for ref in domain.pools if line in lines_by_pool[ref.pool]]
     pool_names = tuple(ref.pool for ref in refs_on_line)
-    others = [member for member in pool_members(domain, config, decision.seen.pools) if member.name not in pool_names]
-    if not any(member.available for member in others):
+    members = pool_members(domain, config, decision.seen.pools)
+    other_members = [member for member in members if member.name not in pool_names]
+    if not any(member.available for member in other_members):
         return None
-    drained = [
-        Member(ref.pool, ref.serial, ref.weight, lines_of[ref.pool], Reason("disabled"), "pool") for ref in refs_on_line
+    drained_members = [
+        Member(ref.pool, ref.serial, ref.weight, lines_by_pool[ref.pool], down=Reason("disabled"), kind="pool")
+        for ref in refs_on_line
     ]
-    with_drained = CandidateList(domain, [*others, *drained], config)
-    without_disabled = CandidateList(domain, others, config)
+    with_drained = CandidateList(domain, [*other_members, *drained_members], config)
+    without_disabled = CandidateList(domain, other_members, config)
     if_drained = with_drained.pick(line, parent_lines=domain.parent_lines)
     if_disabled = without_disabled.pick(without_disabled.best(lines), parent_lines=domain.parent_lines)
     pools_if_drained = tuple(member.name for member in if_drained.members)
@@ -282,18 +306,18 @@ def drain_or_disable(state: DecisionState, decision: Decision, lines: Sequence[s
 
 
 async def availability_at(node: Node, config: Config, at: float) -> Availability:
-    """The status of each address and pool of these documents at `at`, in seconds since the epoch.
+    """The status of each address and pool of `config` at the time `at`, in seconds since the epoch.
 
-    An address without a log entry counts as available, as it did then. Raises NotFound if the log does not go back that
-    far.
+    The statuses come from the health log. An address without a log entry counts as available, because it had no result
+    at that time. Raises NotFound if the log does not go back that far.
     """
     entries = await node.store.last_per_subject("standing", until=at)
     if not entries and config.addresses:
         raise NotFound(Reason("health_unknown", at=at))
-    logged = {entry.key: _status(entry) for entry in entries if entry.kind == Address.kind}
+    logged_statuses = {entry.key: _status(entry) for entry in entries if entry.kind == Address.kind}
     addresses = {}
     for name, address in config.addresses.items():
-        addresses[name] = logged.get(name) or address_status(address, config, {})
+        addresses[name] = logged_statuses.get(name) or address_status(address, config, {})
     pools = {name: pool_status(pool, config, addresses) for name, pool in config.pools.items()}
     return Availability(addresses, pools)
 

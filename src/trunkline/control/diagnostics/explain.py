@@ -46,14 +46,17 @@ UDP_PAYLOAD_SIZE = 1232
 
 @dataclass(frozen=True, slots=True)
 class DnsAnswer:
-    """The content of a response: one text per record, the lowest TTL, the ECS scope, and the names of the CNAME
-    chain."""
+    """The content of a DNS response."""
 
     rcode: str
     answer: tuple[str, ...]
+    """One text for each record."""
     ttl: int | None
+    """The lowest TTL of the records."""
     scope: int | None
+    """The scope prefix length of the EDNS client subnet."""
     names: tuple[str, ...]
+    """The queried name, followed by the targets of CNAME records."""
 
 
 def explain(node: Node, name: str, client: str, type_: str = "A") -> Explanation:
@@ -83,12 +86,14 @@ async def explain_at(node: Node, name: str, client: str, type_: str, at: float) 
 def _explain(
     state: DecisionState, type_: str, client: str, answer: DnsAnswer, at: float | None = None, node: Node | None = None
 ) -> Explanation:
-    """Explains the present with the lookups of the `node`, or the past time `at` without lookups."""
+    """Explains an answer. For the present, pass `node`: its lookups of flattened hosts are added to the explanation.
+    For the past, pass the time `at`; lookups have no history."""
     match = state.table.find(client)
     decision = find_decision(state, answer.names, type_, match)
     if decision:
         decision = with_present_times(state, decision, match)
-        decision = for_client(without_empty_hosts(state, decision, match.lines), client)
+        decision = without_empty_hosts(state, decision, match.lines)
+        decision = for_client(decision, client)
     alias = None if decision else find_alias(state.config, answer.names, type_)
     choice = alias_choice(alias) if alias else None
     if decision:
@@ -99,7 +104,7 @@ def _explain(
         rule_name = choice.rule_name
     elif state.config.zone_of(answer.names[0]):
         rule_name = ZONE_RECORDS
-    out_of_service = drain_or_disable(state, decision, match.lines) if decision else None
+    comparison = drain_or_disable(state, decision, match.lines) if decision else None
     return Explanation(
         name=answer.names[0],
         type=type_,
@@ -120,8 +125,8 @@ def _explain(
         ttl=answer.ttl,
         scope=answer.scope,
         at=at,
-        drain_or_disable=str(out_of_service or ""),
-        drain_or_disable_reason=out_of_service,
+        drain_or_disable=str(comparison or ""),
+        drain_or_disable_reason=comparison,
         hosts=lookups_behind(node, decision, alias, match.lines) if node else (),
     )
 
@@ -133,18 +138,22 @@ def query_engine(node: Node, name: str, type_: str, client: str) -> DnsAnswer:
 
 
 def _expected_answer(state: DecisionState, name: str, type_: str, client: str) -> DnsAnswer:
-    """The answer that the choice implies, without the engine. It lists every address that a response could have had."""
+    """The answer that follows from the choice, computed without the engine.
+
+    It lists every address that a response could have had, even if each response has only one of them.
+    """
     names = tuple(_chain(state.config, name, type_))
     decision = find_decision(state, names, type_, state.table.find(client))
     if decision is None:
-        return DnsAnswer("", (), None, None, names)
+        return DnsAnswer(rcode="", answer=(), ttl=None, scope=None, names=names)
     choice = for_client(decision, client).choice
     rcode = "SERVFAIL" if choice.draw is Draw.FAIL else "NOERROR"
-    return DnsAnswer(rcode, choice.endpoints, choice.answered_ttl(decision.domain.ttl), None, names)
+    ttl = choice.answered_ttl(decision.domain.ttl)
+    return DnsAnswer(rcode=rcode, answer=choice.endpoints, ttl=ttl, scope=None, names=names)
 
 
 def _chain(config: Config, name: str, type_: str) -> list[str]:
-    """The name, followed by the targets of the CNAME records that lead on from it within the zones."""
+    """The name, followed by the targets of its chain of CNAME records, as far as the chain stays in hosted zones."""
     names = [name]
     while len(names) <= MAX_CHAIN_LENGTH and type_ != "CNAME":
         zone = config.zone_of(names[-1])
@@ -174,7 +183,7 @@ def client_query(name: str, type_: str, client: str) -> dns.message.Message:
 
 
 def normalize_query(name: str, type_: str) -> tuple[str, str]:
-    """The name and type in normal form; raises DocumentError with the invalid parameter."""
+    """The name and type in normal form. Raises DocumentError, which names the invalid parameter."""
     return read_parameter("name", _query_name, name), read_parameter("type", _query_type, type_)
 
 
@@ -197,13 +206,14 @@ def _query_type(text: str) -> str:
 
 def read_response(name: str, response: dns.message.Message) -> DnsAnswer:
     """The content of the response to a query for `name`."""
-    chain = [rrset for rrset in response.answer if rrset.rdtype is dns.rdatatype.CNAME]
-    answer = tuple(data_text(rdata) for rrset in response.answer if rrset not in chain for rdata in rrset)
+    cname_sets = [rrset for rrset in response.answer if rrset.rdtype is dns.rdatatype.CNAME]
+    other_sets = [rrset for rrset in response.answer if rrset not in cname_sets]
+    answer = tuple(data_text(rdata) for rrset in other_sets for rdata in rrset)
     scopes = [option.scopelen for option in response.options if isinstance(option, dns.edns.ECSOption)]
-    targets = [normalize_name(rrset[0].target.to_text()) for rrset in chain]
+    targets = [normalize_name(rrset[0].target.to_text()) for rrset in cname_sets]
     return DnsAnswer(
         rcode=dns.rcode.to_text(response.rcode()),
-        answer=answer or tuple(f"CNAME {rrset[0].target}" for rrset in chain),
+        answer=answer or tuple(f"CNAME {rrset[0].target}" for rrset in cname_sets),
         ttl=min((rrset.ttl for rrset in response.answer), default=None),
         scope=scopes[0] if scopes else None,
         names=(name, *targets),

@@ -18,14 +18,17 @@ NO_IPS = Reason("host_gives_no_ips")
 
 
 def find_alias(config: Config, names: Iterable[str], type_: str) -> Alias | None:
-    """The ALIAS record behind the first of these names that has one, perhaps through a wildcard."""
+    """The ALIAS record that answers the first of these names that has one. It may be at a wildcard."""
     if not config.aliases:
         return None
     return next((config.aliases[key] for key in keys_of(config, names, type_) if key in config.aliases), None)
 
 
 def without_empty_hosts(state: DecisionState, decision: Decision, client_lines: Sequence[str]) -> Decision:
-    """The decision without the chosen addresses whose hosts have no IP address for this client, if others remain."""
+    """Removes the flattened addresses whose hosts have no IP address for this client from the decision.
+
+    If nothing would remain, the decision is returned as it is.
+    """
     hosts = dict(flattened_addresses(decision.domain, state.config))
     if not hosts:
         return decision
@@ -33,10 +36,11 @@ def without_empty_hosts(state: DecisionState, decision: Decision, client_lines: 
     if not choice.pools:
         return decision
     remaining = {(pool.name, address.name) for pool in choice.pools for address in pool.addresses}
-    remaining |= {("", pool.name) for pool in choice.pools}
+    remaining |= {("", pool.name) for pool in choice.pools}  # the key of a pool in MemberReasons
     chosen = {(pool.name, address.name) for pool in decision.choice.pools for address in pool.addresses}
     chosen |= {("", pool.name) for pool in decision.choice.pools}
-    return replace(decision, choice=choice, not_chosen=decision.not_chosen | dict.fromkeys(chosen - remaining, NO_IPS))
+    removal_reasons = dict.fromkeys(chosen - remaining, NO_IPS)
+    return replace(decision, choice=choice, not_chosen=decision.not_chosen | removal_reasons)
 
 
 def lookups_behind(
@@ -49,5 +53,5 @@ def lookups_behind(
         candidates = flattened_addresses(decision.domain, node.compiled_config)
         hosts = {name: host for name, host in candidates if name in chosen}
     elif alias:
-        hosts = {"": alias.host}
+        hosts = {"": alias.host}  # an ALIAS record belongs to no address, so the address's name is empty
     return tuple(host_for_client(node, host, name, client_lines) for name, host in hosts.items())

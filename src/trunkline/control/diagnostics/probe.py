@@ -1,7 +1,7 @@
-"""The network probe, which shows the answer for one client of each line, and the check that this node answers at all.
+"""The network probe, which shows the answer for one client of each line, and the test that this node answers at all.
 
-One query to the DNS port checks that it responds. The answers come directly from the engine: queries to the port would
-count as users' queries, and could be rate-limited.
+The probe sends one query to the DNS port, to check that the port responds. It gets the answers for the lines directly
+from the engine, because queries to the port would count as users' queries, and could be rate-limited.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ MAX_QUERIED_ZONES = 8
 """Maximum number of zones that `query_self` tries in turn."""
 
 UNKNOWN_CLIENT = "192.0.2.1"
-"""A documentation address (RFC 5737), which only `default` or a custom line can contain."""
+"""A client that is on no carrier's line. It is a documentation address (RFC 5737)."""
 
 
 async def probe(node: Node, name: str, type_: str = "A", lines: Sequence[str] | None = None) -> tuple[ProbeRow, ...]:
@@ -59,20 +59,25 @@ async def probe(node: Node, name: str, type_: str = "A", lines: Sequence[str] | 
     if not node.ready:
         raise NotReady(node.because)
     lines = [line_code(node.publisher.compiled.config, line) for line in lines or ()]
-    wanted = lines or _default_lines(node, name, type_)
-    clients = await asyncio.to_thread(node.publisher.compiler.clients_on, wanted)
+    probed_lines = lines or _default_lines(node, name, type_)
+    clients = await asyncio.to_thread(node.publisher.compiler.clients_on, probed_lines)
     for line in lines:
         if line not in clients:
             raise NotFound(Reason("line_without_clients", line=line))
     port_result = await _query_port(node)
     rows = [
-        await _probe_line(node, name, type_, line, clients[line], port_result) for line in wanted if line in clients
+        await _probe_line(node, name, type_, line, clients[line], port_result)
+        for line in probed_lines
+        if line in clients
     ]
     return tuple(rows)
 
 
 def _default_lines(node: Node, name: str, type_: str) -> list[str]:
-    """The lines to show by default, `default` last. The access domain may be the target of CNAMEs."""
+    """The lines to show if the user names none, with `default` last.
+
+    They include the lines of the access domain that answers the name, which may be at the end of a CNAME chain.
+    """
     config = node.publisher.compiled.config
     names = query_engine(node, name, type_, UNKNOWN_CLIENT).names
     keys = [key for key in keys_of(config, names, type_) if key in config.access_domains]
@@ -88,8 +93,10 @@ def _default_lines(node: Node, name: str, type_: str) -> list[str]:
 
 
 async def _query_port(node: Node) -> float | str:
-    """Seconds that the DNS port takes to answer, or the error. The query is for the root, so that no access domain
-    counts it."""
+    """Queries the DNS port. Returns the seconds that the response took, or else the text of the error.
+
+    The query is for the root, so that it is not counted for any access domain.
+    """
     host, port = node.asked_at
     started = time.perf_counter()
     try:
@@ -104,14 +111,37 @@ async def _probe_line(node: Node, name: str, type_: str, line: str, client: str,
     """The row of a line. `port_result` is the result of `_query_port`."""
     title = _title(node, line)
     if isinstance(port_result, str):
-        return ProbeRow(line, title, client, "no answer", (), None, None, port_result, text(port_result), None)
+        error = port_result
+        return ProbeRow(
+            line=line,
+            title=title,
+            asker=client,
+            rcode="no answer",
+            answer=(),
+            ttl=None,
+            scope=None,
+            because=error,
+            reason=text(error),
+            milliseconds=None,
+        )
     await asyncio.sleep(0)  # lets other tasks run between two lines
     started = time.perf_counter()
     answer = query_engine(node, name, type_, client)
     milliseconds = round((port_result + time.perf_counter() - started) * 1000, 2)
     reason, rule_name = _reason_and_rule(node, answer.names, type_, client)
-    content = answer.rcode, answer.answer, answer.ttl, answer.scope
-    return ProbeRow(line, title, client, *content, str(reason), reason, milliseconds, rule_name)
+    return ProbeRow(
+        line=line,
+        title=title,
+        asker=client,
+        rcode=answer.rcode,
+        answer=answer.answer,
+        ttl=answer.ttl,
+        scope=answer.scope,
+        because=str(reason),
+        reason=reason,
+        milliseconds=milliseconds,
+        rule_name=rule_name,
+    )
 
 
 def _title(node: Node, line: str) -> str:
@@ -123,7 +153,7 @@ def _title(node: Node, line: str) -> str:
 
 
 def _reason_and_rule(node: Node, names: tuple[str, ...], type_: str, client: str) -> tuple[Reason, str | None]:
-    """The reason for that answer, and the name of the rule that decided."""
+    """The reason for the client's answer, and the name of the rule that decided."""
     if node.stale:
         return node.reason, None
     state = DecisionState.now(node)
@@ -138,9 +168,10 @@ def _reason_and_rule(node: Node, names: tuple[str, ...], type_: str, client: str
 async def query_self(node: Node) -> str:
     """Queries the SOA record of a zone, and returns the question. Raises NotReady if the response is wrong or missing.
 
-    The store, other nodes and the age of documents do not matter: if all sites of an anycast network withdrew their
-    routes because of one lost store, nobody would answer. For the same reason only zones that this node already
-    serves are queried. After a wrong response the next zone is tried, because a zone may have just been deleted.
+    Anycast sites withdraw their routes when this test fails. So it ignores the store, other nodes and the age of the
+    documents: otherwise one lost store would take all sites off the network. For the same reason only zones that this
+    node already serves are queried. After a wrong response the next zone is tried, because the first may have just
+    been deleted.
     """
     if not node.dns:
         raise NotReady("this node listens on no DNS port")

@@ -1,4 +1,4 @@
-"""Simulates failures: computes the answers as if these checks failed, with the functions that compute the real ones."""
+"""Simulates failed health checks. The simulated answers are computed by the same functions as the real answers."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ OTHER_LINE_RULES = FALLBACK_TO_OTHER_LINES.union(FALLBACK_RULES)
 
 @dataclass(frozen=True, slots=True)
 class Failing:
-    """What is assumed to fail: addresses, all addresses of pools, and all addresses that serve a line or a part of it.
+    """What is assumed to fail: addresses, all addresses of pools, and all addresses that serve a line or a line below.
 
     `cuts` are texts such as `server-telecom:mobile`: the address fails only at the locations on that line.
     """
@@ -56,29 +56,30 @@ class Failing:
 
 
 async def simulate(node: Node, failing: Failing) -> Simulation:
-    """The result if the checks of these addresses failed too, with the current documents and health. Changes that the
-    brake holds now are included, because releasing it would apply them together.
+    """What would happen if the checks of these addresses failed, with the current documents and health otherwise.
+
+    Changes that the brake holds now are included, because releasing the brake would apply them too.
 
     Raises DocumentError for names that do not exist, NotReady before the node answers.
     """
     published = node.published
     names = failing_addresses(failing, published.compiled.config)
     cuts = [_read_cut(text, published.compiled.config) for text in failing.cuts]
-    cut, reports = _cut_verdicts(node, cuts)
-    ranker = node.rankings.ranker(time.monotonic(), reports) if cut else None
+    cut_verdicts, reports = _cut_verdicts(node, cuts)
+    ranker = node.rankings.ranker(time.monotonic(), reports) if cut_verdicts else None
     held = node.publisher.held.statuses if node.publisher.held else ()
     counted = await asyncio.to_thread(node.recorder.meter.read)
     verdicts = node.health.verdicts
     brake = node.publisher.brake_refusal
-    return await asyncio.to_thread(_simulate, published, verdicts, names, held, counted, cut, brake, ranker)
+    return await asyncio.to_thread(_simulate, published, verdicts, names, held, counted, cut_verdicts, brake, ranker)
 
 
 def failing_addresses(failing: Failing, config: Config) -> tuple[str, ...]:
-    """The names of all addresses that fail, each once."""
+    """The names of all addresses that fail, each once. Raises DocumentError for names that do not exist."""
     failing = Failing(
-        [find_key(config, "address", name) for name in failing.addresses],
-        failing.pools,
-        [find_line_code(config, line) or line for line in failing.lines],
+        addresses=[find_key(config, "address", name) for name in failing.addresses],
+        pools=failing.pools,
+        lines=[find_line_code(config, line) or line for line in failing.lines],
     )
     problems = [
         *_unknown("address", failing.addresses, config.addresses),
@@ -105,7 +106,8 @@ def _read_cut(text: str, config: Config) -> tuple[str, str]:
     address, _, line = text.replace("：", ":").rpartition(":")
     if not (address.strip() and line.strip()):
         raise DocumentError([Problem("query", "cut", Reason("not_a_cut", given=repr(text)))])
-    name = find_key(config, "address", text[: len(address)].strip())
+    address_as_typed = text[: len(address)]  # `address` has had its full-width colons replaced
+    name = find_key(config, "address", address_as_typed.strip())
     code = find_line_code(config, line.strip())
     problems = list(_unknown("address", [name], config.addresses))
     if not code:
@@ -116,8 +118,8 @@ def _read_cut(text: str, config: Config) -> tuple[str, str]:
 
 
 def _cut_verdicts(node: Node, cuts: Iterable[tuple[str, str]]) -> tuple[Mapping[str, Verdicts], ReportsByTask]:
-    """For each cut address, the verdicts if all locations on the cut's line found it down. Also returns the reports
-    that lead to these verdicts.
+    """For each cut address, the verdicts that it would have if all locations on the cut's line found it down. Also
+    returns the reports, real and assumed, that lead to these verdicts.
 
     Raises DocumentError if no location on the line checks the address.
     """
@@ -126,18 +128,19 @@ def _cut_verdicts(node: Node, cuts: Iterable[tuple[str, str]]) -> tuple[Mapping[
     verdicts: dict[str, dict[Task, Verdict]] = {}
     reports: dict[Task, dict[str, Report]] = {}
     for name, line in cuts:
-        expected = expected_of(config, node.place, [name], node.published.availability.resolutions)
+        expectations = expected_of(config, node.place, [name], node.published.availability.resolutions)
         is_checked = False
         verdicts.setdefault(name, {})
-        for task, expectation in expected.items():
+        for task, expectation in expectations.items():
             by_location = reports.setdefault(task, dict(node.health.reports.get(task, {})))
             for location in expectation.places:
                 if line == DEFAULT or line in lines_of_location(location, config):
-                    by_location[location] = Report(task, location, TaskState.ALERT, ASSUMED_FAILURE.reason, now, inf)
+                    failure = Report(task, location, TaskState.ALERT, ASSUMED_FAILURE.reason, since=now, expires=inf)
+                    by_location[location] = failure
                     is_checked = True
             previous = node.health.verdicts.get(task, UNKNOWN)
             verdicts[name][task] = expectation.verdict(list(by_location.values()), previous, now)
-        if expected and not is_checked:
+        if expectations and not is_checked:
             raise DocumentError([Problem("query", "cut", Reason("no_location_on_line", line=line, address=name))])
     return verdicts, reports
 
@@ -152,33 +155,46 @@ def _simulate(
     brake: Callable[[int, Compiled], Reason | None] = lambda changing, after: None,
     ranker: Ranker | None = None,
 ) -> Simulation:
+    """Compiles the answers with the assumed failures, and compares them with the published answers.
+
+    verdicts  the real verdicts
+    names     the addresses that fail at all locations
+    held      the addresses whose changes the brake holds now
+    counted   the recent queries, from which the change of traffic is computed
+    cut       the assumed verdicts of each address that fails only on one line
+    brake     returns why the brake would hold this number of changed answers, or None
+    ranker    orders the lists with the policy `fastest`, from reports that include the cuts
+    """
     config = published.compiled.config
     before = published.availability
-    monitored = [name for name in names if config.addresses[name].monitors]
-    tasks = [task for name in monitored for task in tasks_of(config.addresses[name], config, before.resolutions)]
-    assumed = dict.fromkeys(tasks, ASSUMED_FAILURE)
+    monitored_names = [name for name in names if config.addresses[name].monitors]
+    tasks = [task for name in monitored_names for task in tasks_of(config.addresses[name], config, before.resolutions)]
+    assumed_verdicts = dict.fromkeys(tasks, ASSUMED_FAILURE)
     cut = {name: cut_verdicts for name, cut_verdicts in (cut or {}).items() if name not in names}
     for cut_verdicts in cut.values():
-        assumed.update(cut_verdicts)
-    changed = {*monitored, *cut, *(name for name in held if name in config.addresses)}
-    after = before.with_new_verdicts(config, {**verdicts, **assumed}, changed)
-    dependents = config.dependents(("address", name) for name in changed)
-    keys = {key for kind, key in dependents if kind == "access_domain"}
-    simulated = published.compiler.recompile(published.compiled, config, after, keys)
-    answers = answer_changes((published.compiler, published.compiled), (published.compiler, simulated), keys)
-    split = {name: after.addresses[name].down_lines for name in cut if after.addresses[name].is_split}
-    failed = [name for name in (*monitored, *cut) if name not in split and _fails(after.addresses[name])]
+        assumed_verdicts.update(cut_verdicts)
+    changed_names = {*monitored_names, *cut, *(name for name in held if name in config.addresses)}
+    after = before.with_new_verdicts(config, {**verdicts, **assumed_verdicts}, changed_names)
+    dependents = config.dependents(("address", name) for name in changed_names)
+    domain_keys = {key for kind, key in dependents if kind == "access_domain"}
+    simulated = published.compiler.recompile(published.compiled, config, after, domain_keys)
+    answers = answer_changes((published.compiler, published.compiled), (published.compiler, simulated), domain_keys)
+    down_lines_by_address = {name: after.addresses[name].down_lines for name in cut if after.addresses[name].is_split}
+    failed_names = [
+        name for name in (*monitored_names, *cut) if name not in down_lines_by_address and _fails(after.addresses[name])
+    ]
     refusal = brake(len(answers), simulated)
     rankings = _new_rankings(replace(ranker, availability=after), cut) if ranker else {}
     if any(rankings.values()):
         reordered = config.changed(chain.from_iterable(rankings.values()), (), config.revision)
-        simulated = published.compiler.recompile(published.compiled, reordered, after, keys)
-        answers = answer_changes((published.compiler, published.compiled), (published.compiler, simulated), keys)
-    noticed = {*split, *failed, *(name for name, changed_orders in rankings.items() if changed_orders)}
+        simulated = published.compiler.recompile(published.compiled, reordered, after, domain_keys)
+        answers = answer_changes((published.compiler, published.compiled), (published.compiler, simulated), domain_keys)
+    reranked_names = [name for name, changed_orders in rankings.items() if changed_orders]
+    noticed = {*down_lines_by_address, *failed_names, *reranked_names}
     return Simulation(
         revision=config.revision,
-        addresses_out=tuple(name for name in failed if not after.addresses[name].available),
-        kept_by_hand=tuple(name for name in failed if after.addresses[name].available),
+        addresses_out=tuple(name for name in failed_names if not after.addresses[name].available),
+        kept_by_hand=tuple(name for name in failed_names if after.addresses[name].available),
         unnoticed=tuple(name for name in (*names, *cut) if not config.addresses[name].monitors),
         pools_out=tuple(
             name
@@ -186,12 +202,12 @@ def _simulate(
             if pool.enabled and before.pools[name].anywhere.available and not after.pools[name].anywhere.available
         ),
         answers=answers,
-        own_lines_lost=tuple(dict.fromkeys(_lost_lines(published.compiled, simulated, sorted(keys)))),
-        fallen_back=tuple(_fallbacks(published.compiled, simulated, sorted(keys))),
+        own_lines_lost=tuple(dict.fromkeys(_lost_lines(published.compiled, simulated, sorted(domain_keys)))),
+        fallen_back=tuple(_fallbacks(published.compiled, simulated, sorted(domain_keys))),
         brake=str(refusal or ""),
         brake_reason=refusal,
         traffic=changed_loads(counted, published, published.compiler, simulated),
-        down_for=split,
+        down_for=down_lines_by_address,
         ignored_cuts=tuple(name for name, cut_verdicts in cut.items() if cut_verdicts and name not in noticed),
     )
 
@@ -199,7 +215,7 @@ def _simulate(
 def _new_rankings(ranker: Ranker, addresses: Iterable[str]) -> dict[str, list[Ranking]]:
     """For each address, the new orders of the lists that contain it and have the policy `fastest`.
 
-    Without health by line, a new order is how the clients of a line leave an address that they cannot reach.
+    If health is not judged by line, only a new order moves a line's clients away from an address they cannot reach.
     """
     config = ranker.config
     if config.settings.by_line or not config.rankings:
@@ -207,8 +223,8 @@ def _new_rankings(ranker: Ranker, addresses: Iterable[str]) -> dict[str, list[Ra
     ranked = ranked_lists(config)
     rankings = {}
     for name in addresses:
-        users = set(config.dependents([("address", name)]))
-        owners = (owner for owner in ranked if (owner.kind, owner.key) in users)
+        dependents = set(config.dependents([("address", name)]))
+        owners = (owner for owner in ranked if (owner.kind, owner.key) in dependents)
         rankings[name], _ = ranker.documents_to_store(owners)
     return rankings
 
@@ -220,11 +236,12 @@ def _fails(status: Status) -> bool:
 def _lost_lines(before: Compiled, after: Compiled, keys: Iterable[str]) -> Iterator[LostLine]:
     """Lines whose clients are served on their own line now, but would not be."""
     for key in keys:
-        earlier = before.choices.get(key, {})
-        lines = frozenset().union(*earlier)  # with health by line, the views may have more lines afterwards
+        old_choices = before.choices.get(key, {})
+        # With health by line, a view may have more lines after the failure. Its old choice is found without them.
+        old_lines = frozenset().union(*old_choices)
         for view, new in after.choices.get(key, {}).items():
-            earlier_view = tuple(line for line in view if line in lines)
-            old = earlier.get(earlier_view)
+            old_view = tuple(line for line in view if line in old_lines)
+            old = old_choices.get(old_view)
             if old is None:
                 continue
             is_on_own_line = old.line not in (None, "default") and old.rule not in OTHER_LINE_RULES
@@ -242,15 +259,18 @@ def _fallbacks(before: Compiled, after: Compiled, keys: Iterable[str]) -> Iterat
 
 
 def _serves(share: Share, line: str) -> bool:
-    wanted = canonical(line)
-    return any(wanted in (canonical(code), *ancestors(code)) for code in share.lines)
+    """Whether a reference to a pool or an address is for this line, or for a line below it."""
+    line_code = canonical(line)
+    return any(line_code in (canonical(code), *ancestors(code)) for code in share.lines)
 
 
-def _unknown(kind: str, names: Iterable[str], known: Iterable[str]) -> Iterator[Problem]:
-    known = tuple(known)
+def _unknown(kind: str, names: Iterable[str], known_names: Iterable[str]) -> Iterator[Problem]:
+    known_names = tuple(known_names)
     for name in names:
-        if name not in known:
-            close = get_close_matches(name, known, n=1)
+        if name not in known_names:
+            similar_names = get_close_matches(name, known_names, n=1)
             command = "lines tree" if kind == "line" else f"show {kind}"
-            remedy = Reason("did_you_mean", name=close[0]) if close else Reason("listed_by", command=command)
+            remedy = (
+                Reason("did_you_mean", name=similar_names[0]) if similar_names else Reason("listed_by", command=command)
+            )
             yield Problem("query", kind, Reason("not_found", kind=kind, name=name, remedy=remedy))

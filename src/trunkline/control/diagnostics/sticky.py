@@ -11,7 +11,10 @@ from trunkline.steering.sticky import Network, client_network, winner
 
 
 def for_network(choice: Choice, client: str) -> tuple[Choice, MemberReasons]:
-    """The choice with only what the client's network gets, and why the other available members were not chosen."""
+    """Narrows each sticky list in the choice down to the member that the client's network gets.
+
+    Returns the narrowed choice, and the reasons why the other available members were not chosen.
+    """
     network = client_network(client)
     not_chosen = MemberReasons()
     if choice.draw is Draw.STICKY:
@@ -24,7 +27,7 @@ def for_network(choice: Choice, client: str) -> tuple[Choice, MemberReasons]:
 
 
 def _pool_for_network(pool: ChosenPool, network: Network, not_chosen: MemberReasons) -> ChosenPool:
-    """The pool with only the addresses that the network can get. Adds the others to `not_chosen`."""
+    """The pool with only the addresses that the network can get. Adds a reason for each other one to `not_chosen`."""
     if pool.draw is not Draw.STICKY:
         return pool
     drawn = winner(network, "address", pool.addresses)

@@ -18,7 +18,8 @@ from trunkline.steering.choose import Owner
 from trunkline.steering.ranking import MIN_GAIN_DURATION, Measurement
 
 Measure = Callable[[Owner, str], Mapping[str, Measurement]]
-"""The measurements of the members of a list, by name. The second argument is the member that the client gets."""
+"""Returns the measurements of a list's members, by name. It gets the list's owner (a pool or an access domain), and the
+name of the member that the client gets."""
 
 MemberReasons = dict[tuple[str, str], Reason]
 """Why members are not chosen, by (pool, address) for an address and by ("", pool) for a pool."""
@@ -29,6 +30,7 @@ def with_times(choice: Choice, domain: AccessDomain, config: Config, measure: Me
     not_chosen = MemberReasons()
 
     def explained(steps: tuple[Reason, ...], owner: Owner, list_name: str, chosen: str) -> tuple[Reason, ...]:
+        """The steps for one list, with times in the last step. `list_name` is a pool's name, or "" for the pools."""
         if choice.rule in FALLBACK_RULES or not find_policy(owner.policy).by_time:
             return steps
         measured = measure(owner, chosen)
@@ -42,7 +44,7 @@ def with_times(choice: Choice, domain: AccessDomain, config: Config, measure: Me
         return choice, not_chosen
     pools = []
     for pool in choice.pools:
-        if pool.name:
+        if pool.name:  # the fixed records of a fallback are in a pool without a name
             pool_steps = explained(pool.steps, config.pools[pool.name], pool.name, pool.addresses[0].name)
             pools.append(pool._replace(steps=pool_steps))
         else:
@@ -52,14 +54,16 @@ def with_times(choice: Choice, domain: AccessDomain, config: Config, measure: Me
 
 
 def _why_chosen(stored: Reason, chosen: str, measured: Mapping[str, Measurement]) -> Reason:
-    """The reason for the chosen member, with its time. `stored` is the reason that follows from the order alone."""
+    """The reason for the chosen member, with its time. `stored` is the reason that follows from the stored order."""
     time = _time(measured[chosen])
-    gains = {name: member.faster_for for name, member in measured.items() if member.faster_for is not None}
+    seconds_faster_by_name = {
+        name: member.faster_for for name, member in measured.items() if member.faster_for is not None
+    }
     if stored.code == "not_measured":
         return stored if measured[chosen].seconds is None else Reason("not_ranked", name=chosen, time=time)
-    if not gains:
+    if not seconds_faster_by_name:
         return Reason("with_time", cause=stored, time=time)
-    challenger = max(gains, key=lambda name: gains[name])
+    challenger = max(seconds_faster_by_name, key=lambda name: seconds_faster_by_name[name])  # faster for longest
     return Reason("kept_until_gain_lasts", name=chosen, time=time, other=challenger, cause=_gain(measured[challenger]))
 
 

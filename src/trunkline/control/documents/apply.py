@@ -1,4 +1,4 @@
-"""The changes that write objects as the caller sends them, or delete one."""
+"""The simplest changes: writing objects as the caller sends them, and deleting an object or dynamic records."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from trunkline.store.document_codec import edit_of
 
 
 def apply(documents: Sequence[Document], *, prune: bool = False, warnings: Sequence[Problem] = ()) -> Change:
-    """Creates or replaces these objects. `prune` deletes all others that belong in a file.
+    """Creates or replaces these objects. `prune` deletes all other objects that a configuration file can declare.
 
     `warnings` are about the text that the objects were parsed from. Call `parse_large_zones` first.
     """
@@ -84,8 +84,11 @@ def delete_dynamic_records(name: str, record_type: str | None = None) -> Change:
 
 
 def draft_of(documents: Iterable[Document], present: Config, warnings: Sequence[Problem] = ()) -> Draft:
-    """A draft that writes the objects. Stored secrets replace placeholders, and records from transfers and dynamic
-    updates stay as they are stored. Raises DocumentError for a placeholder without a stored secret."""
+    """A draft that writes the objects.
+
+    Placeholders are replaced with the stored secrets. Zones keep the stored records that came from transfers and from
+    dynamic updates. Raises DocumentError for a placeholder that has no stored secret.
+    """
     with_secrets = with_stored_secrets(documents, present)
     all_warnings = (*warnings, *unused_records(with_secrets, present))
     return Draft(put=with_stored_records(with_secrets, present), warnings=all_warnings)
@@ -103,7 +106,7 @@ async def parse_large_zones(documents: Sequence[Document], present: Config) -> S
         if not isinstance(document, Zone):
             return document
         zone = document.with_known_records(present.zones.get(document.name))
-        _ = zone.contents, edit_of(zone)  # the zone caches both
+        _ = zone.contents, edit_of(zone)  # computes both now; the zone caches them for later
         return zone
 
     return await asyncio.to_thread(lambda: [parsed(document) for document in documents])
@@ -119,8 +122,10 @@ def require_document(config: Config, key: Key) -> Document:
 
 
 def belongs_in_file(key: Key) -> bool:
-    """Whether a configuration file can declare the object. Overrides and maintenance are operations, not configuration.
-    Tokens, and what nodes store for each other, are not in files either."""
+    """Whether a configuration file can declare the object.
+
+    It cannot declare overrides and maintenance, which are operations, nor tokens and the internal objects of nodes.
+    """
     kind, _ = key
     return kind in SECTION_OF and kind not in (Override.kind, Maintenance.kind)
 
@@ -151,6 +156,6 @@ def _pruned_keys(documents: Sequence[Document], present: Config) -> list[Key]:
 def _keys_with_problems(problems: Iterable[Problem]) -> list[Key]:
     keys: dict[Key, None] = {}
     for problem in problems:
-        kind, _, name = problem.place.partition(" ")
+        kind, _, name = problem.place.partition(" ")  # such as "pool mobile"
         keys[kind, name] = None
     return list(keys)

@@ -1,4 +1,4 @@
-"""Overrides and maintenance record who set them. The node fills that in, whatever the request says."""
+"""Fills in who set an override or a maintenance. The node does that itself, and ignores the author in a request."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ def with_author(document: Document, config: Config, *, by: str, at: float) -> Do
     """The object as it is stored when the author `by` writes it at the time `at`, in seconds since the epoch.
 
     An object that is written again unchanged keeps its author, so that applying a file twice changes nothing. Raises
-    DocumentError for an override or maintenance that is over by then.
+    DocumentError for an override or maintenance that has already ended at that time.
     """
     if type(document) is Override:
         return _override_with_author(document, config.overrides.get(document.name), by, at)
@@ -24,7 +24,7 @@ def with_author(document: Document, config: Config, *, by: str, at: float) -> Do
 
 
 def without_author(document: Document | None) -> Document | None:
-    """The object without what `with_author` fills in."""
+    """The object without the fields that `with_author` fills in, so that objects can be compared."""
     if isinstance(document, Override):
         return document.model_copy(update={"by": "", "since": 0})
     if isinstance(document, Maintenance):
@@ -33,11 +33,11 @@ def without_author(document: Document | None) -> Document | None:
 
 
 def _override_with_author(override: Override, stored: Override | None, author: str, now: float) -> Override:
-    """An override keeps its start while its state stays the same."""
+    """Fills in `by` and `since`. An override keeps its start time as long as its state stays the same."""
     if override.expires is not None and override.expires <= now:
         raise DocumentError([Problem(f"override {override.name}", "expires", Reason("override_expired"))])
     # Nodes measure the time until the expiry from `since`, so a client cannot set `since` if the override expires.
-    since = override.since if override.expires is None else 0
+    since = override.since if override.expires is None else 0  # 0: not set yet
     if stored and stored.state == override.state:
         since = since or stored.since
         if (stored.reason, stored.expires) == (override.reason, override.expires):

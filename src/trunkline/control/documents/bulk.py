@@ -14,13 +14,14 @@ from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
 
 MAX_PROBLEMS = 10
-"""Problems in one error. Thousands of access domains may have the same problem, so each problem is listed only once."""
+"""The most problems that one error lists. A problem that many access domains share is listed only once."""
 
 
 def edit_access_domains(keys: Sequence[str], edit: BulkEdit) -> Change:
     """Makes the same edit in these access domains.
 
-    It is refused with NotFound, DocumentError, or StillReferenced if others use a pool that the edit deletes.
+    The change is refused with NotFound, with DocumentError, or with StillReferenced if the edit deletes a pool that
+    other access domains use.
     """
 
     def derive(present: Config) -> Draft:
@@ -28,12 +29,14 @@ def edit_access_domains(keys: Sequence[str], edit: BulkEdit) -> Change:
             _require_pools(present, edit.pool)
         require_access_domains(present, keys)
         domains = list(edited((present.access_domains[key] for key in keys), edit))
-        # The others are written as they are, so that the store notices if another node has changed them.
+        # Access domains that the edit leaves as they are get written too. The store then notices if another node has
+        # changed them meanwhile.
         edited_keys = {domain.key for domain in domains}
         unchanged = [present.access_domains[key] for key in keys if key not in edited_keys]
         deleted = []
         if edit.pool and edit.pool.delete:
-            _require_unused(present.changed(domains, (), present.revision), edit.pool.old)
+            after_edit = present.changed(domains, (), present.revision)
+            _require_unused(after_edit, edit.pool.old)
             deleted.append((Pool.kind, edit.pool.old))
         return Draft(put=domains, deleted=deleted, carried_over=unchanged, refusal=_refusal)
 
@@ -58,7 +61,7 @@ def _require_unused(config: Config, pool_name: str) -> None:
 
 
 def _refusal(problems: Sequence[Problem]) -> DocumentError:
-    first_of_each: dict[tuple[str, Reason], Problem] = {}
+    distinct_problems: dict[tuple[str, Reason], Problem] = {}
     for problem in problems:
-        first_of_each.setdefault((problem.field, problem.reason), problem)
-    return DocumentError(list(first_of_each.values())[:MAX_PROBLEMS])
+        distinct_problems.setdefault((problem.field, problem.reason), problem)
+    return DocumentError(list(distinct_problems.values())[:MAX_PROBLEMS])

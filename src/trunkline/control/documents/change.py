@@ -1,4 +1,4 @@
-"""Describes a change of the configuration. `submit.py` makes it, and `plan.py` shows what it would do.
+"""Describes a change of the configuration. `submit.py` carries a change out, and `plan.py` shows what it would do.
 
 An operation, such as a rollback or a key roll, only says which objects follow from the present ones. Validation,
 permissions, conflicts with other nodes and repeated requests are the same for all operations.
@@ -22,7 +22,7 @@ class Draft:
     """The objects that a change writes and deletes, before they are validated."""
 
     put: Sequence[Document] = ()
-    """Objects that the caller has written. They must have no problem at all."""
+    """Objects that the caller has sent. Any problem in them refuses the change, even one that was already stored."""
     deleted: Sequence[Key] = ()
     carried_over: Sequence[Document] = ()
     """Objects that come from the store, such as the referrers of a renamed object. They keep their author, and may keep
@@ -38,19 +38,19 @@ class Draft:
 
 
 Derive = Callable[[Config], Draft]
-"""Returns what a change does to this configuration, or raises why it cannot be made. It runs in a thread, and runs
-again if another node has written first, so it must not have effects of its own."""
+"""Returns what a change does to a configuration, or raises an error that says why the change cannot be made. It runs in
+a thread, and runs again if another node has written first, so it must not have side effects."""
 
 
 @dataclass(frozen=True)
 class Precondition:
-    """The state that the client has read. In any other state the change is a Conflict."""
+    """The state that the client has read, and expects. If the state is different, the change fails with Conflict."""
 
     store_revision: Revision | None = None
     key: Key | None = None
     """The object that the next two fields are about."""
     object_revision: Revision | None = None
-    """0: the object must not exist."""
+    """The revision that the object must have. 0 means that the object must not exist."""
     must_exist: bool = False
 
     def require_of_store(self, config: Config) -> None:
@@ -65,7 +65,8 @@ class Precondition:
         kind, name = self.key
         if self.must_exist and self.key not in config.documents:
             raise Conflict(f"{kind} {name} does not exist, as If-Match: * requires: leave out the header to create it")
-        require_document_revision(Edit(kind, name, None, self.object_revision), config.revisions.get(self.key, 0))
+        expectation = Edit(kind, name, body=None, expected=self.object_revision)
+        require_document_revision(expectation, config.revisions.get(self.key, 0))
 
 
 NO_PRECONDITION = Precondition()
@@ -73,7 +74,7 @@ NO_PRECONDITION = Precondition()
 
 @dataclass(frozen=True)
 class Change:
-    """An operation on the configuration. The first three fields come from the request, if it has them."""
+    """An operation on the configuration. `reason`, `expected` and `idempotency_key` come from the request."""
 
     derive: Derive
     reason: str = ""
@@ -89,7 +90,7 @@ class Change:
     """Whether the change depends on all objects, as a rollback does. Then the node first reads the newest writes of the
     other nodes, and validates all objects."""
     is_urgent: bool = False
-    """Whether it only sets or clears overrides, which must not wait for a slow store."""
+    """Whether the change only sets or clears overrides, which must not wait for a slow store."""
     revision_only: bool = False
-    """Whether the caller needs only the revision, as soon as it is stored: no list of differences and no warnings, and
-    no waiting for the answers."""
+    """Whether the caller needs only the new revision. The change then returns as soon as it is stored: it lists no
+    differences and no warnings, and does not wait until the engine answers from it."""

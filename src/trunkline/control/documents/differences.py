@@ -27,10 +27,10 @@ from trunkline.store.contract import Write
 from trunkline.store.document_codec import body_of, document_of
 
 MAX_DIFFERENCES = 1000
-"""Differences listed for one object: a zone may have a hundred thousand records."""
+"""The most differences that are listed for one object. A zone may have a hundred thousand records."""
 
 MAX_NAMED_SETS = 20
-"""Changed record sets of one zone that are listed by name. The others are only counted."""
+"""The most changed record sets of one zone that are listed by name. The others are only counted."""
 
 
 def document_changes(before: Config, after: Config) -> tuple[DocumentChange, ...]:
@@ -38,11 +38,11 @@ def document_changes(before: Config, after: Config) -> tuple[DocumentChange, ...
     return _changes_of_keys(differences(before, after), before.documents, after.documents)
 
 
-def written_changes(written: Write) -> tuple[DocumentChange, ...]:
-    """What one write of the store did to each object. Raises StoreUnreadable if this release cannot read one."""
+def written_changes(write: Write) -> tuple[DocumentChange, ...]:
+    """What one write of the store did to each object. Raises StoreUnreadable if this release cannot read an object."""
     before: dict[Key, Document] = {}
     after: dict[Key, Document] = {}
-    for change in written.changes:
+    for change in write.changes:
         if change.kind not in SECTION_OF:
             continue
         if change.before is not None:
@@ -75,7 +75,8 @@ def _change(key: Key, before: Document | None, after: Document | None) -> Docume
     fields = changed_fields(before, after)
     timing = _timing(after)
     changed_timing = timing if timing != _timing(before) else None
-    return DocumentChange(kind, name, ChangeKind.CHANGED, fields, _differences(before, after, fields), changed_timing)
+    field_differences = _differences(before, after, fields)
+    return DocumentChange(kind, name, ChangeKind.CHANGED, fields, field_differences, timing=changed_timing)
 
 
 def _timing(document: Document | None) -> Reason | None:
@@ -92,7 +93,7 @@ def _timing(document: Document | None) -> Reason | None:
 
 @lru_cache
 def _caches_follow(ttl: int) -> Reason:
-    """Cached, because one change may have 100,000 access domains with the same TTL."""
+    """The note on how soon caches follow a change. It is cached, because 100,000 access domains may share a TTL."""
     return Reason("caches_follow", ttl=ttl)
 
 
@@ -117,7 +118,7 @@ def changed_fields(before: Document, after: Document) -> tuple[str, ...]:
         new = body_of(after)
         return tuple(sorted(field for field in old.keys() | new.keys() if old.get(field) != new.get(field)))
     fields = sorted(field for field in Zone.model_fields if getattr(before, field) != getattr(after, field))
-    if RECORD_FIELDS.keys().isdisjoint(fields):
+    if not any(field in RECORD_FIELDS for field in fields):
         return tuple(fields)
     changed_sets = list(_changed_sets(before, after))
     if not changed_sets:
@@ -133,7 +134,8 @@ def _changed_sets(before: Zone, after: Zone) -> Iterator[str]:
     names = changed_names(before, after)
     old = _record_sets(before, names)
     new = _record_sets(after, names)
-    for key in sorted(key for key in old.keys() | new.keys() if old.get(key) != new.get(key)):
+    changed_keys = [key for key in old.keys() | new.keys() if old.get(key) != new.get(key)]
+    for key in sorted(changed_keys):
         name, record_type = key
         if key not in old:
             sign = "+"

@@ -1,7 +1,8 @@
-"""Finds the problems that a change causes, also together with writes that other nodes have made since its validation.
+"""Finds the problems that a change causes, and checks a change again after other nodes have written.
 
-A change conflicts with such writes only if they changed an object that it was derived from, or if both together are
-invalid, as when one deletes a pool and the other refers to it.
+Another node may write between the validation of a change and its own write. That is a conflict in only two cases: the
+other node changed an object that the change was derived from, or both writes together are invalid, as when one deletes
+a pool and the other refers to it.
 """
 
 from __future__ import annotations
@@ -27,18 +28,18 @@ from trunkline.store.edits import require_document_revision
 def find_new_problems(
     before: Config, after: Config, changed_keys: Collection[Key] | None, put: Sequence[Document]
 ) -> list[Problem]:
-    """All problems of the objects in `put` that change, and the new problems of all other objects.
+    """The problems that refuse a change: every problem of a changed object in `put`, and new problems of other objects.
 
-    Only what depends on `changed_keys` is checked; with None, all objects are. Old problems are ignored, because a
-    store from an older release may contain what is invalid today. That must not block other changes, or restoring an
-    export.
+    Only the objects in `changed_keys` and their dependents are checked; with None, all objects are. Old problems of
+    other objects are ignored, because a store from an older release may contain objects that are invalid today. These
+    must not block other changes, or restoring an export.
     """
     if zone := _self_contained_zone(before, after, changed_keys):
         return [problem.at(f"{zone.kind} {zone.key}") for problem in zone_problems(zone)]
-    # Texts that are too long would make the other checks slow.
+    # Texts that are too long are reported alone, because they would make the other checks slow.
     if problems := texts_too_long(put, before.documents):
         return problems
-    # Every reference to an invalid name would be reported as well.
+    # Invalid names are reported alone, or every reference to such a name would be reported as well.
     if problems := refused_names(put, before.documents):
         return problems
     problems = check(after, published_codes(), changed_keys)
@@ -47,15 +48,15 @@ def find_new_problems(
     changed = [document for document in put if document != before.documents.get((document.kind, document.key))]
     changed_sources = {f"{document.kind} {document.key}" for document in changed}
     if all(problem.place in changed_sources for problem in problems):
-        return problems  # without checking all objects as they were before
+        return problems  # this saves checking the old configuration
     old_problems = check(before, published_codes(), None)
     return [problem for problem in problems if problem.place in changed_sources or problem not in old_problems]
 
 
 async def check_again(node: Node, edits: Sequence[Edit], revision: Revision) -> Revision:
-    """Checks edits against the newest configuration, which is at that revision or a later one. Returns its revision.
+    """Waits until this node has `revision`, and checks the edits against its newest configuration.
 
-    Raises Conflict if the edits do not fit it.
+    Returns the revision of that configuration. Raises Conflict if the edits conflict with it.
     """
     await node.wait_for_revision(revision, published=False)
     present = node.config
@@ -64,14 +65,19 @@ async def check_again(node: Node, edits: Sequence[Edit], revision: Revision) -> 
 
 
 def work_for(changed: Sequence[Edit | Document | StoredChange]) -> int:
-    """The amount of work, as a number of objects for `off_loop`. A zone may be large, so it counts as many objects."""
+    """The size of the work as a number of objects, for `off_loop`, which runs large work in a thread.
+
+    A zone may be large, so any zone counts as enough objects for a thread.
+    """
     has_zone = any(item.kind == Zone.kind for item in changed)
     return MAX_OBJECTS_IN_LOOP + 1 if has_zone else len(changed)
 
 
 def _self_contained_zone(before: Config, after: Config, changed_keys: Collection[Key] | None) -> Zone | None:
-    """The changed zone, if only its dynamic records change and they cannot conflict with access domains. Then the zone
-    is checked alone: updates are frequent, and there may be many thousands of access domains."""
+    """The changed zone, if the change affects only its dynamic records and these cannot conflict with access domains.
+
+    Such a zone is checked alone, because updates are frequent, and there may be many thousands of access domains.
+    """
     if changed_keys is None or len(changed_keys) != 1:
         return None
     (key,) = changed_keys
@@ -82,6 +88,7 @@ def _self_contained_zone(before: Config, after: Config, changed_keys: Collection
 
 
 def _require_fit(edits: Sequence[Edit], present: Config) -> None:
+    """Raises Conflict if an edited object has changed since the edit was derived, or if the result is invalid."""
     for edit in edits:
         require_document_revision(edit, present.revisions.get((edit.kind, edit.key), 0))
     known_edits = [edit for edit in edits if edit.kind in KINDS]
@@ -90,7 +97,8 @@ def _require_fit(edits: Sequence[Edit], present: Config) -> None:
     if not deleted and not any(_can_affect_others(document, present) for document in put):
         return
     after = present.changed(put, deleted, present.revision)
-    if problems := find_new_problems(present, after, [(edit.kind, edit.key) for edit in known_edits], put):
+    changed_keys = [(edit.kind, edit.key) for edit in known_edits]
+    if problems := find_new_problems(present, after, changed_keys, put):
         raise Conflict(f"the change conflicts with a newer write at another node: {problems[0]}")
 
 

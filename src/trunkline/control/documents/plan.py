@@ -42,14 +42,14 @@ class _Forecast(NamedTuple):
     compiled: Compiled
     changed_at_once: tuple[AnswerChange, ...]
     changed_when_up: tuple[AnswerChange, ...]
-    """The answers that follow if servers that are down now pass the checks of their new endpoint or monitor."""
+    """The further changes if servers that are down now pass the checks of their new endpoint or monitor."""
 
 
 async def plan(node: Node, change: Change, principal: Principal) -> Plan:
-    """Compiles the answers that the change would give with the current health, and compares them with the present ones.
+    """Compiles the answers that the change would give with the current health, and compares them with today's answers.
 
     Raises the same errors as `submit`, except that every role may plan. Raises NotReady before the node answers.
-    The plan is compared with the configuration and answers at its start, whatever is written meanwhile.
+    The comparison uses the configuration and the answers at the start of the call, and ignores later writes.
     """
     present = node.config
     published = node.published
@@ -74,12 +74,23 @@ def _plan(node: Node, published: EngineState, prepared: PreparedChange) -> Plan:
         *find_warnings(with_serials(prepared).after, node.table, changes),
         *_warn_of_dead_ends(published, forecast.compiled),
     )
-    return Plan(before.revision, changes, forecast.changed_at_once, warnings, forecast.changed_when_up, zones, traffic)
+    return Plan(
+        revision=before.revision,
+        documents=changes,
+        answers=forecast.changed_at_once,
+        warnings=warnings,
+        answers_when_up=forecast.changed_when_up,
+        zones=zones,
+        traffic=traffic,
+    )
 
 
 def _warn_of_fallbacks(before: Compiled, after: Compiled) -> list[Problem]:
-    """A warning about access domains that will use their fallback. The list of changed answers may not show this: the
-    fallback can be the same answer as now, for example an address that is drained."""
+    """A warning about the access domains that the change makes use their fallback.
+
+    The list of changed answers may not show this, because the fallback can be the same as the present answer. For
+    example, an access domain whose only address is drained keeps answering with that address.
+    """
     recompiled = [key for key, choices in after.choices.items() if choices is not before.choices.get(key)]
     keys = [key for key in recompiled if _falls_back(after, key) and not _falls_back(before, key)]
     if not keys:
@@ -92,7 +103,7 @@ def _falls_back(compiled: Compiled, key: str) -> bool:
 
 
 def _warn_of_dead_ends(published: EngineState, after: Compiled) -> list[Problem]:
-    """Warnings about addresses that will be in answers although they lead nowhere."""
+    """Warnings about dead ends: addresses that will be in answers, but are hosted names without an IP address."""
     if not any(pool.type == "domain" for pool in after.config.pools.values()):
         return []
     dead_ends = find_dead_ends(after, Availability.of(after.config, {}))
@@ -104,12 +115,12 @@ def _warn_of_dead_ends(published: EngineState, after: Compiled) -> list[Problem]
 def _forecast(node: Node, published: EngineState, config: Config) -> _Forecast:
     compiler = published.compiler
     present = published.compiled
-    affected = affected_domains(present.config, config)
+    affected_keys = affected_domains(present.config, config)
     if is_judged_otherwise(present.config, config):
-        affected |= config.access_domains.keys()
+        affected_keys |= config.access_domains.keys()
     if config.lines != present.config.lines:
         compiler = Compiler(apply_custom_lines(node.table, config.lines.values()))
-        affected = config.access_domains.keys() | present.config.access_domains.keys()
+        affected_keys = config.access_domains.keys() | present.config.access_domains.keys()
     resolutions = published.availability.resolutions
     expected_reports = expected_of(config, node.place, resolutions=resolutions)
     verdicts = node.health.predict(expected_reports, time.time())
@@ -117,11 +128,11 @@ def _forecast(node: Node, published: EngineState, config: Config) -> _Forecast:
     def availability_of(verdicts: Verdicts) -> Availability:
         return node.publisher.with_held_statuses(config, Availability.of(config, verdicts, resolutions))
 
-    at_once = compiler.recompile(present, config, availability_of(verdicts), affected)
-    changed_at_once = answer_changes((published.compiler, present), (compiler, at_once), affected, with_ttl=True)
+    at_once = compiler.recompile(present, config, availability_of(verdicts), affected_keys)
+    changed_at_once = answer_changes((published.compiler, present), (compiler, at_once), affected_keys, with_ttl=True)
     unconfirmed = node.health.unconfirmed(expected_reports)
     if not unconfirmed:
-        return _Forecast(compiler, at_once, changed_at_once, ())
+        return _Forecast(compiler, at_once, changed_at_once, changed_when_up=())
 
     dependents = config.dependents((Address.kind, task.address) for task in unconfirmed)
     affected_when_up = {key for kind, key in dependents if kind == AccessDomain.kind}

@@ -21,7 +21,7 @@ from trunkline.node.node import Node
 
 @dataclass(frozen=True)
 class PreparedChange:
-    """A valid change of one configuration."""
+    """A change that has been derived from the configuration `before`, and validated."""
 
     before: Config
     after: Config
@@ -50,7 +50,8 @@ def prepare(node: Node, change: Change, principal: Principal, present: Config) -
     changed_keys += draft.deleted
     after = present.changed(changed, draft.deleted, present.revision)
 
-    problems = find_new_problems(present, after, None if change.covers_all else changed_keys, draft.put)
+    keys_to_check = None if change.covers_all else changed_keys  # None checks all objects
+    problems = find_new_problems(present, after, keys_to_check, draft.put)
     problems += _channel_problems(draft.put)
     if problems:
         raise draft.refusal(problems)
@@ -61,14 +62,16 @@ def prepare(node: Node, change: Change, principal: Principal, present: Config) -
 
 
 def with_serials(prepared: PreparedChange) -> PreparedChange:
-    """The change with the internal objects that make the serials of its zones increase."""
+    """Adds the internal objects to a change that make the SOA serials of the changed zones increase."""
     draft = prepared.draft
     serials, outdated_serials = kept_serials(prepared.before, prepared.after)
-    internal = [*noted_deletions(prepared.after, draft.deleted), *serials]
-    if not (internal or outdated_serials):
+    internal_documents = [*noted_deletions(prepared.after, draft.deleted), *serials]
+    if not (internal_documents or outdated_serials):
         return prepared
-    draft = replace(draft, carried_over=[*draft.carried_over, *internal], deleted=[*draft.deleted, *outdated_serials])
-    after = prepared.after.changed(internal, outdated_serials, prepared.after.revision)
+    draft = replace(
+        draft, carried_over=[*draft.carried_over, *internal_documents], deleted=[*draft.deleted, *outdated_serials]
+    )
+    after = prepared.after.changed(internal_documents, outdated_serials, prepared.after.revision)
     return replace(prepared, after=after, draft=draft)
 
 
@@ -83,6 +86,6 @@ def _with_authors(draft: Draft, present: Config, principal: Principal) -> Draft:
 
 
 def _channel_problems(documents: Iterable[Document]) -> list[Problem]:
-    """The problems of channel URLs that Apprise does not accept. Only Apprise can check them."""
+    """The problems of channel URLs in contact groups. Only Apprise, the library that sends alerts, can find them."""
     groups = [document for document in documents if type(document) is ContactGroup]
     return [problem for group in groups for problem in channel_problems(group)]

@@ -17,9 +17,10 @@ from trunkline.results.documents import ChangeKind, DocumentChange, RecordChange
 from trunkline.snapshot.compile import Compiled
 
 MAX_LISTED_SETS = 1000
-"""Record sets that are listed, of all zones together."""
+"""The most record sets that are listed, for all zones together."""
 
 _HARMFUL_FIRST = {ChangeKind.DELETED: 0, ChangeKind.CHANGED: 1, ChangeKind.CREATED: 2}
+"""The order in which changed record sets are listed."""
 
 
 class _Difference(NamedTuple):
@@ -38,7 +39,10 @@ class _Difference(NamedTuple):
 def zone_changes(
     old_zones: Mapping[str, Zone], changes: Iterable[DocumentChange], before: Compiled, after: Compiled
 ) -> tuple[ZoneChange, ...]:
-    """The zones among the changes whose answers differ. `before` and `after` have the answers of access domains."""
+    """How the records of each changed zone differ. Zones whose answers stay the same are left out.
+
+    `before` and `after` are the compiled answers, which show where an access domain hides the zone's records.
+    """
     results: list[ZoneChange] = []
     room_left = MAX_LISTED_SETS
     for name in (change.key for change in changes if change.kind == Zone.kind):
@@ -53,11 +57,18 @@ def zone_changes(
         room_left -= len(most_harmful)
         listed = tuple(_record_change(difference, before, after) for difference in most_harmful)
         counts = Counter(difference.change_kind for difference in differences)
-        deleted = counts[ChangeKind.DELETED]
-        added = counts[ChangeKind.CREATED]
-        changed = counts[ChangeKind.CHANGED]
-        total = None if dnssec is None else sum(len(by_type) for by_type in _sets(new).values())
-        results.append(ZoneChange(name, deleted, added, changed, listed, dnssec, total, is_transferred))
+        record_set_count = None if dnssec is None else sum(len(by_type) for by_type in _sets(new).values())
+        zone_change = ZoneChange(
+            zone=name,
+            deleted=counts[ChangeKind.DELETED],
+            added=counts[ChangeKind.CREATED],
+            changed=counts[ChangeKind.CHANGED],
+            records=listed,
+            dnssec=dnssec,
+            record_sets=record_set_count,
+            transferred=is_transferred,
+        )
+        results.append(zone_change)
     return tuple(results)
 
 
@@ -78,7 +89,7 @@ def _sets(zone: Zone | None) -> NamedSets:
 
 
 def _differences(old_zone: Zone | None, new_zone: Zone | None) -> Iterator[_Difference]:
-    """The record sets that differ. Notation does not count. The TTL does, even if it is the zone's default."""
+    """The record sets whose data or TTL differ, even if the TTL is the zone's default. Spelling is ignored."""
     old_sets = _sets(old_zone)
     new_sets = _sets(new_zone)
     names = changed_names(old_zone, new_zone) if old_zone and new_zone else [*old_sets, *new_sets]
@@ -102,11 +113,16 @@ def _record_change(difference: _Difference, before: Compiled, after: Compiled) -
     record_type = difference.type.name
     old = difference.old
     new = difference.new
-    old_ttl = old.ttl if old else None
-    new_ttl = new.ttl if new else None
     is_steered = _is_steered(before, name, record_type) and _is_steered(after, name, record_type)
     return RecordChange(
-        name, record_type, difference.change_kind, _texts(old), _texts(new), old_ttl, new_ttl, is_steered
+        name=name,
+        type=record_type,
+        what=difference.change_kind,
+        before=_texts(old),
+        after=_texts(new),
+        ttl_before=old.ttl if old else None,
+        ttl_after=new.ttl if new else None,
+        steered=is_steered,
     )
 
 

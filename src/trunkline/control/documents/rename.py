@@ -25,15 +25,15 @@ def rename(key: Key, new_name: str) -> Change:
         if kind not in RENAMABLE:
             raise DocumentError([Problem("query", "kind", Reason("not_renamable", kind=kind, kinds=tuple(RENAMABLE)))])
         require_document(present, key)
-        document, by_old_key = renamed(present, key, new_name)
+        document, updated_by_old_key = renamed(present, key, new_name)
         if key_of(document) in present.documents:
             reason = Reason("name_taken", noun=kind.replace("_", " "), name=document.key)
             raise DocumentError([Problem(f"{kind} {old_name}", "name", reason)])
-        referrers = [updated for old_key, updated in by_old_key.items() if old_key != key]
-        vacated_keys = [old_key for old_key, updated in by_old_key.items() if old_key != key_of(updated)]
+        referrers = [updated for old_key, updated in updated_by_old_key.items() if old_key != key]
+        vacated_keys = [old_key for old_key, updated in updated_by_old_key.items() if old_key != key_of(updated)]
         warnings = []
-        lists = (referrer for referrer in referrers if isinstance(referrer, Pool | AccessDomain))
-        if kind in (Address.kind, Pool.kind) and any(owner.sticky for owner in lists):
+        list_owners = (referrer for referrer in referrers if isinstance(referrer, Pool | AccessDomain))
+        if kind in (Address.kind, Pool.kind) and any(owner.sticky for owner in list_owners):
             warnings.append(Problem(f"{kind} {old_name}", "name", Reason("renaming_moves_clients", name=old_name)))
         return Draft(put=[document], carried_over=referrers, deleted=vacated_keys, warnings=tuple(warnings))
 

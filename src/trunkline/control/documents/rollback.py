@@ -18,7 +18,7 @@ from trunkline.store.document_codec import config_of
 
 
 async def rollback(node: Node, revision: Revision) -> Change:
-    """Restores every object of that revision, and deletes those created since. Raises NotFound.
+    """The change that restores every object of that revision, and deletes objects created since. Raises NotFound.
 
     Overrides, tokens and internal objects stay as they are: they are not configuration. Records from transfers and
     dynamic updates stay too, because their older versions are of no use. The change is refused with DocumentError if
@@ -26,11 +26,11 @@ async def rollback(node: Node, revision: Revision) -> Change:
     """
     await wait_for_unknown_revision(node, revision)
     past = await config_at(node, revision)
-    declared = [document for key, document in past.documents.items() if belongs_in_file(key)]
-    parsed = await parse_large_zones(declared, node.config)
+    past_documents = [document for key, document in past.documents.items() if belongs_in_file(key)]
+    parsed_documents = await parse_large_zones(past_documents, node.config)
 
     def derive(present: Config) -> Draft:
-        restored = with_stored_records(parsed, present)
+        restored = with_stored_records(parsed_documents, present)
         differing = [document for document in restored if document != present.documents.get(key_of(document))]
         created_since = [key for key in present.documents if belongs_in_file(key) and key not in past.documents]
         return Draft(carried_over=differing, deleted=created_since)

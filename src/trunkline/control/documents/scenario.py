@@ -18,8 +18,10 @@ from trunkline.scenarios.scenario import Scenario, ServerScenario
 
 
 def set_up(scenario: Scenario) -> Change:
-    """Creates the objects of the scenario, except its zone if that is hosted already. The change is refused with
-    DocumentError if any other of its objects exists."""
+    """The change that creates the objects of the scenario.
+
+    A zone that already exists stays as it is. If any other object exists, the change is refused with DocumentError.
+    """
 
     def derive(present: Config) -> Draft:
         documents = scenario.documents()
@@ -47,11 +49,11 @@ def _problems(config: Config, scenario: Scenario, documents: Sequence[Document])
     for document in documents:
         if key_of(document) not in config.documents or isinstance(document, Zone):
             continue
-        taken = Reason("name_taken", noun=document.kind.replace("_", " "), name=document.key)
+        name_taken = Reason("name_taken", noun=document.kind.replace("_", " "), name=document.key)
         if document.key == scenario.key:
             remedy = Reason("change_or_delete", kind=document.kind, name=document.key)
-            yield Problem(source, "name", taken.with_remedy(remedy))
+            yield Problem(source, "name", name_taken.with_remedy(remedy))
         elif document.kind == Pool.kind and document.name in own_pool_names:
-            yield Problem(source, "pool_names", taken.with_remedy(Reason("choose_pool_name")))
+            yield Problem(source, "pool_names", name_taken.with_remedy(Reason("choose_pool_name")))
         else:
-            yield Problem(source, "prefix", taken.with_remedy(Reason("choose_prefix")))
+            yield Problem(source, "prefix", name_taken.with_remedy(Reason("choose_prefix")))

@@ -4,8 +4,8 @@
       ▲                                     │
       └──── another node was faster ────────┘
 
-Asking the other nodes for their newest writes takes a request to another machine. So the first attempt uses the
-configuration that this node has, and the node catches up only if that attempt fails or changes nothing.
+Asking the other nodes for their newest writes ("catching up") takes a request to another machine. So the first attempt
+uses the configuration that this node has, and the node catches up only if that attempt fails or changes nothing.
 """
 
 from __future__ import annotations
@@ -51,11 +51,12 @@ PUBLISH_TIMEOUT = 10.0
 KINDS_WRITTEN_AS_SENT = frozenset(
     model.kind for model in (Address, Pool, AccessDomain, CustomLine, Location, Override, Maintenance, Settings)
 )
-"""Kinds that may overwrite a newer stored version. Other kinds keep parts of the stored version, such as secrets."""
+"""Kinds whose objects may overwrite a newer stored version. Objects of other kinds keep parts of the stored version,
+such as secrets, so they must be derived from the newest one."""
 
 
 async def submit(node: Node, change: Change, principal: Principal) -> ApplyResult:
-    """Makes the whole change or none of it, and returns when the engine answers from it.
+    """Makes the whole change or none of it, and returns when the engine answers from the new configuration.
 
     Raises what `prepare` raises, Forbidden if the principal may not change these objects, Conflict if other nodes keep
     changing them, and StoreUnreadable.
@@ -65,7 +66,7 @@ async def submit(node: Node, change: Change, principal: Principal) -> ApplyResul
         return result
     if node.ready and not result.published:
         result = replace(result, published=await node.wait_for_revision(result.revision, within=PUBLISH_TIMEOUT))
-    if not _is_large(result.documents):
+    if not _is_large(result.documents):  # a large change has got its warnings before the write
         result = await _with_warnings(result, node, node.config)
     return result
 
@@ -103,7 +104,7 @@ class _Submission:
             return await self._override_without_store(prepared, failure)
 
     def _is_urgent(self) -> bool:
-        """Whether the change may bypass a slow store. With a precondition it may not: only the store can check that."""
+        """Whether the change may bypass a slow store. It may not if it has a precondition, which needs the store."""
         return self._change.is_urgent and self._change.expected == NO_PRECONDITION
 
     def _deadline_if_urgent(self) -> AbstractAsyncContextManager[None]:
@@ -112,6 +113,8 @@ class _Submission:
         return deadline(URGENT_TIMEOUT, lambda: StoreUnreadable(self._node.documents.cause_of_delay()))
 
     async def _write_with_retries(self) -> ApplyResult:
+        """Attempts the change. If that fails or writes nothing, catches up with the other nodes, and attempts it again
+        if they had newer writes. `first_result` is the result of an earlier request with the same idempotency key."""
         give_up_at = time.monotonic() + RETRY_TIMEOUT
         if self._change.covers_all and (first_result := await self._catch_up_and_find_first_result()):
             return first_result
@@ -125,10 +128,10 @@ class _Submission:
                 is_refused = self._prepared is None
                 if self._has_caught_up and (is_refused or time.monotonic() > give_up_at):
                     raise
-                # A repeated request often looks invalid, because the first one was executed.
+                # A repeated request often looks invalid, because the first request has already made the change.
                 if first_result := await self._catch_up_and_find_first_result():
                     return first_result
-                if self._node.config.revision == revision:
+                if self._node.config.revision == revision:  # no newer writes, so another attempt would fail too
                     raise
             else:
                 if self._has_caught_up or result.revision > revision:
@@ -150,7 +153,8 @@ class _Submission:
         edits = await off_loop(partial(_edits, self._change, prepared), _size_of(prepared))
         revision = await self._write(edits, prepared.after)
         await self._node.wait_for_revision(revision, published=False)
-        # If nothing changed, the result keeps the revision that it was compared with: others may have written since.
+        # If nothing changed, the result keeps the revision that the change was compared with. A later revision might
+        # contain writes of other nodes, for which "no changes" is not true.
         return replace(result, revision=revision) if prepared.changed_keys else result
 
     async def _prepare(self, present: Config) -> PreparedChange:
@@ -170,11 +174,12 @@ class _Submission:
         return replace(result, documents=changes)
 
     async def _write(self, edits: Sequence[Edit], after: Config) -> Revision:
-        """Writes the edits. Raises Conflict if they do not fit the writes of other nodes, which `node.writing` does not
-        lock out."""
+        """Writes the edits. Raises Conflict if they conflict with writes of other nodes, which can happen because the
+        lock `node.writing` covers only this node."""
         change = self._change
         if change.revision_only and not edits:
-            # An empty write would use up the idempotency key, although this node may lack what is to be changed.
+            # Nothing is written. The change may be empty only because this node lacks newer writes, and an empty write
+            # would use up the idempotency key that the next attempt needs.
             return await self._node.store.catch_up()
         # A newer write of another node is a conflict in two cases: the client expects a certain revision of the store,
         # or the change may be empty only because this node lacks that write.
@@ -193,7 +198,8 @@ class _Submission:
     async def _catch_up_and_find_first_result(self) -> ApplyResult | None:
         """The result of an earlier request with the same idempotency key, at any node; None if there was none.
 
-        Raises Conflict if the key was used for another request. If the store cannot be read, the write reports that.
+        Raises Conflict if the key was used for another request. If the store cannot be read, the result is None, and
+        the following write reports the failure.
         """
         self._has_caught_up = True
         idempotency_key = self._change.idempotency_key
@@ -209,8 +215,10 @@ class _Submission:
         return ApplyResult(write.revision, changes, published=False, warnings=warnings)
 
     async def _override_without_store(self, prepared: PreparedChange, failure: StoreUnreadable) -> ApplyResult:
-        """Applies overrides on this node only: in an outage a server must be taken out at once. The node writes them
-        when the store works again."""
+        """Applies overrides on this node only, without the store: in an outage a server must be taken out at once.
+
+        The node writes the overrides when the store works again.
+        """
         node = self._node
         await node.documents.change_without_store(prepared.draft.written, prepared.draft.deleted)
         is_published = await node.wait_until_published(within=PUBLISH_TIMEOUT)
@@ -226,7 +234,8 @@ async def _catch_up(node: Node) -> None:
 
 
 def _edits(change: Change, prepared: PreparedChange) -> list[Edit]:
-    """Each edit expects the revision that it was derived from, so that no change of another node is lost.
+    """The edits for the store. Each edit expects the revision of the object that it was derived from, so that no change
+    of another node is lost. The exception is a change that overwrites objects, whatever their revision.
 
     Unchanged objects are written too, because the store may have a newer version than this node.
     """
@@ -239,7 +248,7 @@ def _edits(change: Change, prepared: PreparedChange) -> list[Edit]:
         edits.append(edit_of(document, expected))
     for kind, name in prepared.draft.deleted:
         expected = None if kind in overwritten_kinds else revisions.get((kind, name), 0)
-        edits.append(Edit(kind, name, None, expected))
+        edits.append(Edit(kind, name, body=None, expected=expected))
     return edits
 
 
@@ -256,7 +265,7 @@ def _size_of(prepared: PreparedChange) -> int:
 
 
 def _is_large(changes: Sequence[DocumentChange]) -> bool:
-    """Whether the warnings about a change are looked for before the write, or else after it is published.
+    """Whether a change is large. If so, the node looks for warnings before the write, otherwise after publishing.
 
     A small change is published first, so that the search does not delay it. After a large change, the health checks of
     new servers would make the search several times as slow. During the write, its thread and the store's would take

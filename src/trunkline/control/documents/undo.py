@@ -30,11 +30,11 @@ from trunkline.store.json_object import encode
 Fields = Mapping[str, Any]
 
 Restored = dict[Key, Document | None]
-"""The objects after the undo. None: the object is deleted."""
+"""The objects after the undo, by key. None stands for an object that the undo deletes."""
 
 
 class _Versions(NamedTuple):
-    """One object before the write, after it, and now. None: it did not exist."""
+    """One object before the write, after the write, and now. None means that the object does not exist at that time."""
 
     before: Document | None
     after: Document | None
@@ -55,20 +55,25 @@ async def undo(node: Node, revision: Revision) -> Change:
 
 
 def _derive(write: Write, present: Config) -> Draft:
-    configured = _restore_configured_objects(write, present)
-    internal = _restore_renamed_internal_objects(write, present)
-    put = _differing(configured.values(), present)
-    carried_over = _differing(internal.values(), present)
-    restored = configured | internal
+    configured_objects = _restore_configured_objects(write, present)
+    internal_objects = _restore_renamed_internal_objects(write, present)
+    put = _differing(configured_objects.values(), present)
+    carried_over = _differing(internal_objects.values(), present)
+    restored = configured_objects | internal_objects
     deleted = [key for key, document in restored.items() if document is None and key in present.documents]
     if not (put or carried_over or deleted):
         raise DocumentError([Problem("", "", Reason("nothing_to_undo", revision=write.revision))])
-    return Draft(put, deleted, carried_over, refusal=_refusal)
+    return Draft(put=put, deleted=deleted, carried_over=carried_over, refusal=_refusal)
 
 
 def _differing(documents: Iterable[Document | None], present: Config) -> list[Document]:
-    complete = with_stored_records(filter(None, documents), present)
-    return [document for document in complete if document != without_author(present.documents.get(key_of(document)))]
+    """The documents that differ from their stored versions, apart from the author. None is skipped."""
+    differing = []
+    for document in with_stored_records(filter(None, documents), present):
+        stored = present.documents.get(key_of(document))
+        if document != without_author(stored):
+            differing.append(document)
+    return differing
 
 
 def _refusal(problems: Sequence[Problem]) -> DocumentError:
@@ -98,7 +103,10 @@ def _restore_renamed_internal_objects(write: Write, present: Config) -> Restored
 
 
 def _restore_configured_objects(write: Write, present: Config) -> Restored:
-    """Raises DocumentError with all objects that later writes have changed in the same fields."""
+    """Restores the objects of the configuration that the write changed.
+
+    Raises DocumentError, which lists all objects in which later writes have changed the same fields.
+    """
     restored: Restored = {}
     problems: list[Problem] = []
     for change in write.changes:
@@ -121,7 +129,7 @@ def _restore(change: StoredChange, written_at: float, present: Config) -> Docume
     before, after, now = map(without_author, _versions(change, present))
     # Maintenance that has already become a drain is not restored, because it would start again at once.
     has_started = isinstance(before, Maintenance) and after is None and before.starts.timestamp() <= written_at
-    # A deleted address is restored without its override, if that would have expired meanwhile.
+    # A deleted address is restored without its override, if the override would have expired meanwhile.
     has_expired = isinstance(before, Override) and before.expires is not None and before.expires <= time.time()
     if now == before or has_started or (has_expired and change.key not in present.addresses):
         return now
@@ -131,7 +139,10 @@ def _restore(change: StoredChange, written_at: float, present: Config) -> Docume
 
 
 def _merge(key: Key, versions: _Versions, present: Config) -> Document:
-    """Reverts the fields of the write in an object that was changed again later. Raises DocumentError."""
+    """Reverts only the fields that the write changed, in an object that has changed again since.
+
+    Raises DocumentError if a later write has changed the same fields, or has deleted the object.
+    """
     kind, name = key
     source = f"{kind} {name}"
     changed_later = Reason("changed_later", revision=present.revisions.get(key))
@@ -156,8 +167,8 @@ def _revert_fields(before: Fields, after: Fields, now: Fields) -> tuple[Fields, 
     conflicts = []
     for name in {**before, **after}:
         if before.get(name) in (after.get(name), now.get(name)):
-            continue
-        if now.get(name) == after.get(name):
+            continue  # the write did not change this field, or it already has its old value again
+        if now.get(name) == after.get(name):  # no later write has changed this field
             fields.pop(name, None)
             if name in before:
                 fields[name] = before[name]
@@ -184,7 +195,7 @@ def _revert_records(before: Sequence[Fields], after: Sequence[Fields], now: Sequ
     changed_sets = {_name_and_type(record) for record in (*removed, *added.values())}
     if any(_name_and_type(record) in changed_sets for record in added_later):
         return None
-    if removed and not added.keys() <= present.keys():
+    if removed and not added.keys() <= present.keys():  # the write replaced records, and a replacement is gone
         return None
     remaining = [record for text, record in present.items() if text not in added]
     return remaining + removed

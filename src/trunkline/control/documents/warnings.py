@@ -16,7 +16,7 @@ from trunkline.results.documents import DocumentChange
 
 
 def find_warnings(config: Config, table: LineTable, changes: Collection[DocumentChange]) -> tuple[Problem, ...]:
-    """The warnings about changes that `config` already has. Call it in a thread."""
+    """The warnings about these changes. `config` is the configuration after the changes. Call this in a thread."""
     if not changes:
         return ()
     changed_keys = [(change.kind, change.key) for change in changes]
@@ -28,7 +28,7 @@ def find_warnings(config: Config, table: LineTable, changes: Collection[Document
 
 
 def _warn_of_unknown_asns(config: Config, table: LineTable, changed_keys: Iterable[Key]) -> Iterator[Problem]:
-    """AS numbers of custom lines that match no client: the built-in line table knows few AS numbers."""
+    """Warns of AS numbers in custom lines that match no client. The built-in line table knows few AS numbers."""
     for kind, name in changed_keys:
         line = config.lines.get(name) if kind == CustomLine.kind else None
         if line is None or not line.asns:
