@@ -20,7 +20,17 @@ from trunkline.documents.contact_group import Event
 from trunkline.health.availability import domain_status
 from trunkline.health.events import Impact, StatusChange, StatusRecord, Subject, alert_message, pools_of, users_of
 from trunkline.reasons.english import TEMPLATES
-from trunkline.reasons.reason import Language, Reason, names_in, read_reason, required_names, several, steps, text
+from trunkline.reasons.reason import (
+    MAX_DEPTH,
+    Language,
+    Reason,
+    names_in,
+    read_reason,
+    required_names,
+    several,
+    steps,
+    text,
+)
 from trunkline.results.line_table import CatalogueLine
 from trunkline.steering.choose import choose, configured_lines, why_not
 
@@ -177,3 +187,26 @@ def test_a_recursive_reason_is_refused() -> None:
     endless: dict[str, object] = {"code": "over"}
     endless["cause"] = endless
     assert read_reason(endless, "the sentence") == text("the sentence")
+
+
+def nested(wrappers: str) -> dict[str, object]:
+    """The JSON of a reason around a text. Each letter adds a level, the outermost first: r a reason, l a list."""
+    value: object = "innermost"
+    for wrapper in reversed(wrappers):
+        value = [value] if wrapper == "l" else {"code": "steps", "steps": value}
+    assert isinstance(value, dict)
+    return value
+
+
+@pytest.mark.parametrize(
+    "wrappers",
+    ["r" * (MAX_DEPTH + 1), "r" + "l" * (MAX_DEPTH + 1), "rll" * 800, "rrl" + "rl" * 800, "r" + "l" * 2000],
+    ids=["reasons", "lists", "two lists in each reason", "a list at the limit", "very many lists"],
+)
+def test_a_reason_that_is_nested_too_deeply_is_refused(wrappers: str) -> None:
+    assert read_reason(nested(wrappers), "the sentence") == text("the sentence")
+
+
+@pytest.mark.parametrize("wrappers", ["r" * MAX_DEPTH, "rl" * (MAX_DEPTH // 2)], ids=["reasons", "reasons and lists"])
+def test_a_reason_at_the_limit_of_nesting_is_read(wrappers: str) -> None:
+    assert str(read_reason(nested(wrappers), "the sentence")) == "innermost"

@@ -263,7 +263,7 @@ def _from_json(body: Any, depth: int) -> Reason:
     """Decodes a reason, and ignores parameters that its template does not use. `depth` is how many more levels of
     nesting are allowed."""
     template = TEMPLATES[body["code"]]
-    if not depth or not required_names(template) <= body.keys():
+    if depth <= 0 or not required_names(template) <= body.keys():
         raise ValueError(body["code"])
     known_names = {*names_in(template), "remedy"}
     parameters = {name: _value_from_json(value, depth) for name, value in body.items() if name in known_names}
@@ -274,6 +274,8 @@ def _value_from_json(value: Any, depth: int) -> Any:
     if isinstance(value, dict):
         return _from_json(value, depth - 1)
     if isinstance(value, list):
+        if depth <= 0:
+            raise ValueError("lists are nested too deeply")
         return tuple([_value_from_json(member, depth - 1) for member in value])
     if isinstance(value, str | int | float):
         return value
