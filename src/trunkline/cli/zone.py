@@ -58,8 +58,8 @@ def dnssec(
         session.print(signing, _render_signing(signing))
     elif action == "retire":
         retired = session.client.retire_key(zone, why=reason, **servers)
-        when = f"the old key is deleted at {format_time(retired.ends)}, when no cache needs it any more"
-        session.print(retired, [when, "next: nothing, the node deletes it by itself"])
+        deletion_notice = f"the old key is deleted at {format_time(retired.ends)}, when no cache needs it any more"
+        session.print(retired, [deletion_notice, "next: nothing, the node deletes it by itself"])
     elif reason:
         raise typer.BadParameter(f"--reason needs an action: trunkline dnssec roll {shell_word(zone)} --reason '…'")
     else:
@@ -72,7 +72,10 @@ def dnssec(
 
 
 def _check_parent(session: Session, signing: ZoneSigningStatus, servers: Mapping[str, str | int | None]) -> ParentDs:
-    """The check of a move is stored if the token may write."""
+    """Checks the DS records at the zone's parent.
+
+    For a zone that moves between providers, the node also stores the result, unless the token may not write.
+    """
     if signing.move:
         with suppress(Forbidden):
             return session.client.check_move(signing.zone, **servers)
@@ -80,7 +83,7 @@ def _check_parent(session: Session, signing: ZoneSigningStatus, servers: Mapping
 
 
 def _read_action_and_zone(words: list[str]) -> tuple[str, str]:
-    """The action, if there is one, and the zone."""
+    """The action and the zone in the arguments `[roll|retire] ZONE`. The action is "" if there is none."""
     match words:
         case [zone] if zone not in ACTIONS:
             return "", zone
@@ -92,13 +95,16 @@ def _read_action_and_zone(words: list[str]) -> tuple[str, str]:
 
 
 def _render_signing(signing: ZoneSigningStatus, at_parent: ParentDs | None = None) -> Output:
-    """The keys and the next step, which depends on the parent's DS records if its servers answered."""
+    """The zone's keys and the operator's next step.
+
+    If the parent's servers answered, the next step is the one that follows from the parent's DS records.
+    """
     state = f"signed since {format_time(signing.since)}" if signing.signed else "not signed"
     yield f"zone {signing.zone}: {state}"
     for key in signing.keys:
-        ends = f", deleted at {format_time(key.ends)}" if key.ends else ""
+        deletion_note = f", deleted at {format_time(key.ends)}" if key.ends else ""
         yield ""
-        summary = f"{key.tag}, created {format_time(key.made)}{ends}"
+        summary = f"{key.tag}, created {format_time(key.made)}{deletion_note}"
         yield grid([("key", summary), ("DS", key.ds), ("DNSKEY", key.dnskey)])
     if signing.move:
         yield ""
@@ -113,11 +119,11 @@ def _render_signing(signing: ZoneSigningStatus, at_parent: ParentDs | None = Non
 
 
 def _render_move(move: MoveStatus, check: MoveCheck | None) -> Output:
-    way = "in from" if move.direction == "in" else "out to"
+    direction = "in from" if move.direction == "in" else "out to"
     since = f", since {format_time(move.since)}" if move.since else ""
     tags = ", ".join(str(key.tag) for key in move.keys)
     rows: list[tuple[str, str | Text]] = [
-        ("move", f"{way} {', '.join(move.nameservers)}{since}"),
+        ("move", f"{direction} {', '.join(move.nameservers)}{since}"),
         ("other keys", tags or "none"),
     ]
     if check:
