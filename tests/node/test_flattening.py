@@ -226,7 +226,7 @@ async def test_a_new_host_is_resolved_before_it_is_published_and_failover_does_n
     async with harness.running():
         await harness.first_checks()
         preview = await plan(harness.node, with_failover())
-        assert [change.after for change in preview.answers] == [(CDN,)]
+        assert [change.after for change in preview.answers] == [(f"ALIAS {CDN}",)]
         revision = await harness.store.write([edit_of(document) for document in with_failover()], by="", why="", at=0)
         await wait_until(lambda: harness.resolver.questions)
         harness.prober.set_result("192.0.2.1", DOWN)

@@ -11,6 +11,11 @@ TYPE_OF_POOL: Mapping[str, AddressType] = {"IPv4": "A", "IPv6": "AAAA"}
 """The record type for each type of pool that can contain a flattened address."""
 
 
+def shown_endpoint(endpoint: str, *, is_flattened: bool) -> str:
+    """An endpoint as statuses, previews and logs show it. A host name without the word ALIAS is a CNAME."""
+    return f"ALIAS {endpoint}" if is_flattened else endpoint
+
+
 class Host(NamedTuple):
     """A host name and the type of its addresses. A and AAAA are resolved separately."""
 

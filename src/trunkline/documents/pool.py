@@ -8,6 +8,7 @@ from pydantic import Field, StringConstraints, ValidationInfo, field_validator, 
 
 from trunkline.documents.document import Document
 from trunkline.documents.endpoint import Endpoint, EndpointType, endpoint_type
+from trunkline.documents.host import shown_endpoint
 from trunkline.documents.reading.text_length import REASON, SHORT_TEXT
 from trunkline.documents.reference import (
     DEFAULT_POLICY,
@@ -56,6 +57,11 @@ class Address(Document):
     def type(self) -> EndpointType:
         """IPv4, IPv6 or domain."""
         return endpoint_type(self.endpoint)
+
+    @property
+    def shown_endpoint(self) -> str:
+        """The endpoint as answers show it: with ALIAS if it is flattened."""
+        return shown_endpoint(self.endpoint, is_flattened=self.flatten)
 
     @field_validator("flatten")
     @classmethod

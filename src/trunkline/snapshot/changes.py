@@ -10,7 +10,9 @@ from dns.rdatatype import RdataType
 
 from trunkline.documents.config import Config
 from trunkline.documents.dns_name import normalize_name, parse_name
+from trunkline.documents.host import shown_endpoint
 from trunkline.documents.large_sort import sorted_in_steps
+from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.targets import Targets
 from trunkline.health.availability import NO_ENABLED_ADDRESS
 from trunkline.health.status import DISABLED
@@ -252,4 +254,8 @@ class ZoneAnswers:
         if cname := records.get(RdataType.CNAME):
             return tuple(normalize_name(rdata.to_text()) for rdata in cname.rdatas)
         addresses = records.get(RdataType[type_])
-        return tuple(rdata.to_text() for rdata in addresses.rdatas) if addresses else ()
+        if addresses:
+            return tuple(rdata.to_text() for rdata in addresses.rdatas)
+        alias = records.get(ALIAS) if type_ != "CNAME" else None
+        hosts = [normalize_name(rdata.to_text()) for rdata in alias.rdatas] if alias else []
+        return tuple(shown_endpoint(host, is_flattened=True) for host in hosts)

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from trunkline.documents.endpoint import endpoint_type
+from trunkline.documents.host import shown_endpoint
 from trunkline.documents.pool import Address
 from trunkline.policies.policy import Draw as Draw
 from trunkline.reasons.reason import Reason, several, steps
@@ -61,6 +62,11 @@ class ChosenAddress(NamedTuple):
     def answered(self) -> tuple[str, ...]:
         """What an answer contains for this address: its `records`, or else its endpoint."""
         return self.records or (self.endpoint,)
+
+    @property
+    def shown(self) -> tuple[str, ...]:
+        """Like `answered`, but a flattened host name is marked, so that it differs from a CNAME."""
+        return self.records or (shown_endpoint(self.endpoint, is_flattened=self.is_flattened),)
 
 
 class ChosenPool(NamedTuple):
@@ -151,5 +157,6 @@ class Choice:
 
     @property
     def answers(self) -> tuple[str, ...]:
-        """All possible answers: addresses, domain names, SERVFAIL or NODATA."""
-        return WITHOUT_RECORDS.get(self.draw) or self.endpoints
+        """All possible answers: addresses, domain names, ALIAS with a flattened name, SERVFAIL or NODATA."""
+        texts = [text for pool in self.pools for address in pool.addresses for text in address.shown]
+        return WITHOUT_RECORDS.get(self.draw) or tuple(dict.fromkeys(texts))
