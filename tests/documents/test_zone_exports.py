@@ -157,7 +157,11 @@ EXPORTS = {
         [],
     ),
     "GoDaddy": (GODADDY, ["@ SOA 3600", "@ A 600", "www CNAME 3600", "@ NS 3600"], []),
-    "Route 53": (ROUTE53, ["@ SOA 900", "@ NS 172800", "www CNAME 300", "*.dev A 300"], ["ALIAS is skipped"]),
+    "Route 53": (
+        ROUTE53,
+        ["@ SOA 900", "@ NS 172800", "@ ALIAS 86400", "www CNAME 300", "*.dev A 300"],
+        ["the alias of example.com becomes an ALIAS record, which also answers AAAA"],
+    ),
     "BIND": (BIND, ["@ SOA 3600", "@ NS 3600", "ns1 A 60"], []),
 }
 """Text, the record sets with their TTLs, and how the warnings begin."""
@@ -222,7 +226,7 @@ def test_notations_of_one_server_are_read_as_it_means_them(case: str) -> None:
 
 @pytest.mark.parametrize(
     "type_",
-    ["ALIAS", "ANAME", "AZURE ALIAS A", "FORWORD_URL", "FORWARD_URL", "URL", "REDIRECT", "FRAME", "WEBFWD", "LUA",
+    ["AWS ALIAS MX", "AZURE ALIAS A", "FORWORD_URL", "FORWARD_URL", "URL", "REDIRECT", "FRAME", "WEBFWD", "LUA",
      "PROXY", "显性URL", "POOL", "GEO-2", "FWD", "PullZone", "NETLIFYv6"],
 )  # fmt: skip
 def test_entries_that_only_the_exporting_server_understands_stop_no_others(type_: str) -> None:

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from tests.support.given import KNOWN_LINES, choice
+from tests.support.given import KNOWN_LINES, choice, zone
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.check import check
 from trunkline.documents.config import Config
@@ -182,3 +182,24 @@ def test_domain_names_are_answered_as_cname() -> None:
     config = set_up("active_standby", name="www.example.com", type="CNAME", zone="example.com", **names)
     assert check(config, KNOWN_LINES) == []
     assert {pool.type for pool in config.pools.values()} == {"domain"}
+
+
+@pytest.mark.parametrize(
+    ("name", "type_", "primary", "expected"),
+    [
+        ("example.com", "A", ["cdn.example.net"], ("ALIAS cdn.example.net",)),
+        ("example.com", "AAAA", ["cdn.example.net"], ("ALIAS cdn.example.net",)),
+        ("www.example.com", "A", ["cdn.example.net", "192.0.2.1"], ("ALIAS cdn.example.net", "192.0.2.1")),
+        ("www.example.com", "A", ["cdn.example.net"], ("cdn.example.net",)),
+    ],
+)
+def test_host_names_are_flattened_where_a_cname_cannot_answer(
+    name: str, type_: str, primary: list[str], expected: tuple[str, ...]
+) -> None:
+    parameters = {"name": name, "type": type_, "primary": primary, "standby": ["spare.example.net"], "enable": True}
+    documents = read_scenario("active_standby", parameters).documents(hosted_zones=["example.com"])
+    config = Config.of([zone("example.com"), *documents])
+    assert check(config, KNOWN_LINES) == []
+    chosen = choice(config, key=f"{name}/{type_}")
+    assert chosen is not None
+    assert chosen.answers == expected

@@ -63,7 +63,8 @@ def _add_scenario(code: str, model: type[Scenario]) -> None:
             return _respond(documents, result=None, next_steps=remaining_steps(node.config, scenario, documents))
         result = await request.submit(change)
         written_keys = {(written.kind, written.key) for written in result.documents}
-        created = [document for document in scenario.documents() if key_of(document) in written_keys]
+        all_documents = scenario.documents(node.config.zones)
+        created = [document for document in all_documents if key_of(document) in written_keys]
         return _respond(created, result, remaining_steps(node.config, scenario, created))
 
 

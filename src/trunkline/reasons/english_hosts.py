@@ -17,6 +17,16 @@ HOSTS: Mapping[str, str] = {
     "alias_leads_back": "the ALIAS record of {name} leads back to that name through {target} | name a host that does "
     "not depend on it",
     "alias_hidden": "{name} has {type} records, so its ALIAS record is not used for that type | remove one of them",
+    # Zone files
+    "alias_of_other_type": "only aliases for A and AAAA can become an ALIAS record",
+    "write_target_records": "write the records of its target, or a CNAME",
+    "alias_of_resource": "it names a resource of Azure, not a host",
+    "write_alias": "write an ALIAS record with the host name of that resource",
+    "alias_adds_type": "the alias of {name} becomes an ALIAS record, which also answers {type}, unlike Route 53",
+    "routed_alias_skipped": "an alias of {name} is skipped: it has a routing policy or a second target, and an ALIAS "
+    "record has one host",
+    "file_has_aliases": "this zone file has ALIAS records, so BIND, Knot DNS and NSD cannot load it | give them the "
+    "zone by a zone transfer, which has A and AAAA records instead",
     # Lookups
     "no_resolver": "no resolver is known: add one to /etc/resolv.conf, or start the process with --resolver",
     "at_resolver": "resolver {resolver}: {cause}",

@@ -7,7 +7,7 @@ addresses and pools.
 from __future__ import annotations
 
 from abc import abstractmethod
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Annotated, Any, ClassVar, Literal, Self
 
@@ -117,12 +117,13 @@ class Scenario(Part):
         """Name servers for which the user still has to add address records."""
         return () if self.nameserver_addresses else self._own_nameservers
 
-    def documents(self) -> tuple[Document, ...]:
+    def documents(self, hosted_zones: Container[str] = ()) -> tuple[Document, ...]:
         """All documents of the scenario; raises DocumentError for a parameter that is not valid in its document."""
-        return (*self._zone(), *self.backend_documents(), self._access_domain())
+        is_apex = self.name == self.zone or self.name in hosted_zones
+        return (*self._zone(), *self.backend_documents(is_apex=is_apex), self._access_domain())
 
-    def backend_documents(self) -> tuple[Document, ...]:
-        """The monitor, addresses and pools."""
+    def backend_documents(self, *, is_apex: bool) -> tuple[Document, ...]:
+        """The monitor, addresses and pools. `is_apex` says that the name is that of a zone."""
         return ()
 
     def access_domain_fields(self) -> Mapping[str, Any]:
@@ -234,19 +235,31 @@ class ServerScenario(Scenario):
         pools = [{"pool": name, **plan.reference} for name, plan in self._named_pools()]
         return {"policy": self.policy, "pools": pools}
 
-    def backend_documents(self) -> tuple[Document, ...]:
+    def backend_documents(self, *, is_apex: bool) -> tuple[Document, ...]:
         """The monitor, one address for each different endpoint, and the pools."""
+        flattened = self._flattened_endpoints(is_apex=is_apex)
         name_by_endpoint: dict[str, str] = {}
         for plan in self.pools():
             for server in plan.servers:
                 name_by_endpoint.setdefault(server.endpoint, self._prefixed(server.title))
         monitor = self._prefixed("check")
         addresses = (
-            build_document("addresses", name=name, endpoint=endpoint, monitors=[monitor], **self.address_fields)
+            self._address(name, endpoint, monitor, flatten=endpoint in flattened)
             for endpoint, name in name_by_endpoint.items()
         )
-        pools = (self._pool(name, plan, name_by_endpoint) for name, plan in self._named_pools())
+        pools = (self._pool(name, plan, name_by_endpoint, flattened) for name, plan in self._named_pools())
         return (self._monitor(monitor), *addresses, *pools)
+
+    def _flattened_endpoints(self, *, is_apex: bool) -> set[str]:
+        """All host names among the servers, if a CNAME cannot answer: at the apex, or in a pool with IP addresses."""
+        pools = [{server.endpoint for server in plan.servers} for plan in self.pools()]
+        hosts = {endpoint for pool in pools for endpoint in pool if endpoint_type(endpoint) == "domain"}
+        has_mixed_pool = any(pool & hosts and pool - hosts for pool in pools)
+        return hosts if self.type != "CNAME" and (is_apex or has_mixed_pool) else set()
+
+    def _address(self, name: str, endpoint: str, monitor: str, *, flatten: bool) -> Document:
+        fields = {**self.address_fields, "flatten": True} if flatten else self.address_fields
+        return build_document("addresses", name=name, endpoint=endpoint, monitors=[monitor], **fields)
 
     def _non_empty_pools(self) -> list[PoolPlan]:
         return [plan for plan in self.pools() if plan.servers]
@@ -265,14 +278,16 @@ class ServerScenario(Scenario):
             interval = max(DEFAULT_INTERVAL, self.timeout or 0.0)
         return build_document("monitors", name=name, protocol=self.protocol, interval=interval, **fields)
 
-    def _pool(self, name: str, plan: PoolPlan, name_by_endpoint: Mapping[str, str]) -> Document:
+    def _pool(self, name: str, plan: PoolPlan, name_by_endpoint: Mapping[str, str], flattened: set[str]) -> Document:
+        first_endpoint = plan.servers[0].endpoint
+        type_of_ips = "IPv6" if self.type == "AAAA" else "IPv4"
         by_endpoint: dict[str, Server] = {}
         for server in plan.servers:
             by_endpoint.setdefault(server.endpoint, server)
         return build_document(
             "pools",
             name=name,
-            type=endpoint_type(plan.servers[0].endpoint),
+            type=type_of_ips if first_endpoint in flattened else endpoint_type(first_endpoint),
             policy=plan.policy,
             judgement=self.judgement,
             addresses=[

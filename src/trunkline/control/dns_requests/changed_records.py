@@ -22,6 +22,7 @@ from trunkline.control.dns_requests.update_message import UpdateRefused
 from trunkline.documents.access_domain import ANSWERS_WITH
 from trunkline.documents.config import Config
 from trunkline.documents.dns_name import to_text
+from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.dynamic_updates import UpdatePermission, may_change
 from trunkline.documents.zones.records import ALLOWED_WITH_CNAME, InvalidRecord, ParsedRecordSet, read_dynamic_set
 from trunkline.documents.zones.serial import is_newer
@@ -29,7 +30,7 @@ from trunkline.documents.zones.zone import RecordSet, Zone
 
 Key = tuple[dns.name.Name, RdataType]
 
-SINGLE_RECORD_TYPES = frozenset({RdataType.CNAME, RdataType.DNAME})
+SINGLE_RECORD_TYPES = frozenset({RdataType.CNAME, RdataType.DNAME, ALIAS})
 """Types of which a name can have only one record, so that a new record replaces the old one."""
 
 DELEGATING_TYPES = frozenset({RdataType.NS, RdataType.DNAME})

@@ -24,7 +24,7 @@ def set_up(scenario: Scenario) -> Change:
     """
 
     def derive(present: Config) -> Draft:
-        documents = scenario.documents()
+        documents = scenario.documents(present.zones)
         if problems := list(_problems(present, scenario, documents)):
             raise DocumentError(problems)
         return Draft(put=[document for document in documents if key_of(document) not in present.documents])

@@ -12,6 +12,7 @@ from pydantic import AfterValidator, Field, field_validator
 
 from trunkline.documents.document import Part
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
+from trunkline.documents.zones.alias import type_from_text
 from trunkline.documents.zones.primaries import TsigKey
 from trunkline.documents.zones.records import DNSSEC_TYPES, name_problem
 from trunkline.reasons.reason import Reason
@@ -28,7 +29,7 @@ ANY_NAME = "*"
 
 def _normalize_type(text: str) -> str:
     try:
-        type_ = dns.rdatatype.from_text(text)
+        type_ = type_from_text(text)
     except (dns.rdatatype.UnknownRdatatype, ValueError):
         raise ValueError(Reason("unknown_record_type", given=repr(text), remedy=Reason("as_in_zone_file"))) from None
     if type_ in NEVER_UPDATED or type_ == RdataType.NONE or dns.rdatatype.is_metatype(type_):

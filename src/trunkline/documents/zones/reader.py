@@ -17,6 +17,7 @@ from dns.rdatatype import RdataType
 from trunkline.documents.dns_name import to_text
 from trunkline.documents.reading.decode import SURROGATE
 from trunkline.documents.zones import lexer
+from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.record_data import data_text, invalid_data, is_text_type, text_record
 from trunkline.documents.zones.record_head import UnsupportedRecord, is_record, read_head, read_ttl
 from trunkline.documents.zones.zone import RecordSet
@@ -84,6 +85,8 @@ class ZoneReader:
         self._other_zone: Problem | None = None
         self._skipped: set[str] = set()
         self._problems: list[Problem] = []
+        self._aliased_types: dict[dns.name.Name, set[str]] = {}
+        """For each name with an alias of Route 53, the types for which the file has one."""
 
     def read(self, text: str, file: str) -> None:
         """Reads a whole file; raises DocumentError with file and line of each problem."""
@@ -93,6 +96,15 @@ class ZoneReader:
         if self._problems:
             raise DocumentError(self._problems)
         self._refuse_doubled_apex()
+        self._warn_of_added_types()
+
+    def _warn_of_added_types(self) -> None:
+        """An ALIAS record answers A and AAAA, also if Route 53 had an alias for only one of them."""
+        for name, types in self._aliased_types.items():
+            for type_ in {"A", "AAAA"} - types:
+                if (name, RdataType[type_]) not in self._sets:
+                    reason = Reason("alias_adds_type", name=to_text(name), type=type_, remedy=Reason("import_route53"))
+                    self._warnings.append(Problem(self._sets[name, ALIAS].location, "", reason))
 
     def _refuse_doubled_apex(self) -> None:
         """Reports NS records that miss the apex only because their name has no final dot, with their line."""
@@ -217,11 +229,23 @@ class ZoneReader:
             reason = Reason("outside_zone_skipped", name=to_text(owner), zone=to_text(self._zone))
             self._skip(to_text(owner), reason)
             return
-        self._warn_of_lost_settings(owner, type_)
         rdata = self._data(type_, data)
+        if head.aliased_type:
+            if self._has_several_targets(owner, rdata):
+                reason = Reason("routed_alias_skipped", name=to_text(owner), remedy=Reason("import_route53"))
+                self._skip(f"aliases of {to_text(owner)}", reason)
+                return
+            self._aliased_types.setdefault(owner, set()).add(head.aliased_type)
+        self._warn_of_lost_settings(owner, type_)
         ttl = ttls.setdefault(type_, self._ttl(head.ttl, rdata))
         self._last_ttl = ttl
         self._add(owner, ttl, rdata)
+
+    def _has_several_targets(self, owner: dns.name.Name, rdata: dns.rdata.Rdata) -> bool:
+        """Whether an alias of Route 53 has a routing policy, or another target than an earlier one of its name."""
+        earlier = self._sets.get((owner, ALIAS))
+        has_other_target = earlier is not None and data_text(rdata) not in earlier.texts
+        return has_other_target or bool(_ROUTE_53_ROUTING.search(lexer.comment_in(self._last_line)))
 
     def _warn_of_lost_settings(self, owner: dns.name.Name, type_: RdataType) -> None:
         """Some providers export what decides their answers only as a comment after the record."""

@@ -9,7 +9,7 @@ from typing import NamedTuple
 import dns.rdatatype
 from dns.rdatatype import RdataType
 
-from trunkline.documents.zones.alias import type_from_text
+from trunkline.documents.zones.alias import ALIAS, type_from_text
 from trunkline.reasons.reason import Reason
 
 _TTL = re.compile(r"\d{1,10}|(?:\d{1,10}[wdhms])+", re.IGNORECASE)
@@ -19,14 +19,13 @@ _SECONDS = {"": 1, "s": 1, "m": 60, "h": 3600, "d": 86_400, "w": 604_800}
 _INTERNET = ("IN", "CLASS1")
 _CLASS = re.compile(r"CH|CHAOS|HS|HESIOD|CS|ANY|CLASS\d+")
 
-_PROVIDER_ALIAS = "AWS or AZURE ALIAS"
-"""The name in messages for an alias that points to a resource of a cloud, not to a host name."""
-
 _UNSUPPORTED: Mapping[str, tuple[str, str]] = {
     "WINS": ("windows_only", "write_a"),
     "WINSR": ("windows_only", "write_ptr"),
     "WINS-R": ("windows_only", "write_ptr"),
-    **dict.fromkeys(("LUA", "PROXY", _PROVIDER_ALIAS), ("extension", "write_addresses")),
+    **dict.fromkeys(("LUA", "PROXY"), ("extension", "write_addresses")),
+    "AWS ALIAS": ("alias_of_other_type", "write_target_records"),
+    "AZURE ALIAS": ("alias_of_resource", "write_alias"),
     **dict.fromkeys(
         ("URL", "URL301", "URL302", "CURL", "FRAME", "CLOAK", "REDIRECT", "REDIRECT_URL", "FORWARD", "FORWARD_URL",
          "FORWORD_URL", "HTTPRED", "WEBFWD", "WR", "显性URL", "隐性URL"),
@@ -39,19 +38,18 @@ _UNSUPPORTED: Mapping[str, tuple[str, str]] = {
 _UNKNOWN = ("unknown_entry", "correct_type")
 """The codes of cause and remedy for an unknown type that looks like an entry of another server."""
 
-_PROVIDERS = ("AWS", "AZURE")
-"""Words that precede ALIAS in exports of Route 53 and Azure."""
-
 _TYPE = re.compile(r"[^\W\d_][\w-]+")
 _COMMON = ("A", "AAAA", "CAA", "CNAME", "DNAME", "DS", "HTTPS", "MX", "NAPTR", "NS", "PTR", "SOA", "SRV", "SVCB", "TXT")
 
 
 class Head(NamedTuple):
-    """`ttl` is None if it is not given; `data` are the words after the type."""
+    """`ttl` is None if it is not given; `data` are the words after the type. `aliased_type` is A or AAAA for an
+    alias of Route 53, which has one type where an ALIAS record has both."""
 
     ttl: int | None
     type: RdataType
     data: Sequence[str]
+    aliased_type: str = ""
 
 
 class UnsupportedRecord(Exception):
@@ -72,12 +70,23 @@ def read_head(words: Sequence[str]) -> Head:
             ttl = read_ttl(word)
         elif not has_class and word.upper() in _INTERNET:
             has_class = True
-        elif word.upper() in _PROVIDERS:
-            raise UnsupportedRecord(_PROVIDER_ALIAS)
+        elif word.upper() == "AWS":
+            return _route53_alias(ttl, words[index + 1 :])
+        elif word.upper() == "AZURE":
+            raise UnsupportedRecord("AZURE ALIAS")
         elif not word.startswith("[AGE:"):  # the time stamp of dynamic records in Windows exports
             data = words[index + 1 :]
             return Head(ttl, _type_of(word, data, may_skip=ttl is not None or has_class), data)
     raise ValueError(Reason("record_type_missing"))
+
+
+def _route53_alias(ttl: int | None, words: Sequence[str]) -> Head:
+    """Parses what cli53 writes after AWS: ALIAS, a type, the target, the id of its zone, and true or false."""
+    match [word.upper() for word in words]:
+        case ["ALIAS", "A" | "AAAA" as aliased_type, _, *_]:
+            target = words[2]
+            return Head(ttl, ALIAS, [target], aliased_type)
+    raise UnsupportedRecord("AWS ALIAS")
 
 
 def read_ttl(text: str) -> int:

@@ -17,6 +17,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.copy_on_write import with_changes
 from trunkline.documents.document import Document
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
+from trunkline.documents.zones.alias import ALIAS, type_from_text
 from trunkline.documents.zones.dynamic_updates import permission_problems
 from trunkline.documents.zones.move_rules import move_problems
 from trunkline.documents.zones.records import Contents, NamedSets, with_changed_names
@@ -24,8 +25,8 @@ from trunkline.documents.zones.zone import RecordSet, Zone, changed_records
 from trunkline.errors import Problem
 from trunkline.reasons.reason import Reason
 
-CONFLICTING_TYPES = frozenset({RdataType.CNAME, RdataType.DNAME, RdataType.NS})
-"""Types of records that can conflict with access domains."""
+CONFLICTING_TYPES = frozenset({RdataType.CNAME, RdataType.DNAME, RdataType.NS, ALIAS})
+"""Types of records that can conflict with access domains, or make a loop."""
 
 
 def zone_problems(zone: Zone) -> FieldProblems:
@@ -63,7 +64,7 @@ def can_affect_others(before: Zone | None, after: Zone) -> bool:
         return True
     _, added = changed_records(before.dynamic_records, after.dynamic_records)
     types = {record_set.type for record_set in added}
-    return not CONFLICTING_TYPES.isdisjoint(map(dns.rdatatype.from_text, types))
+    return not CONFLICTING_TYPES.isdisjoint(map(type_from_text, types))
 
 
 def with_records(zone: Zone, records: Sequence[RecordSet], field: str = "records") -> Zone:

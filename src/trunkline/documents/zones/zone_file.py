@@ -26,6 +26,8 @@ from trunkline.reasons.reason import Reason, reason_of
 _TABLE = re.compile(r'\s*("[^"\n]*"|[^,;"\n]+)(,("[^"\n]*"|[^,"\n]*)){2,}$', re.MULTILINE)
 """Matches a first line with at least three values separated by commas."""
 
+HAS_ALIASES = Reason("file_has_aliases")
+
 Include = Callable[[str], tuple[str, str]]
 """File name in $INCLUDE → its name for error messages, and its text. Raises ValueError if it may not be read."""
 
@@ -75,6 +77,8 @@ def write_zone_file(zone: Zone) -> str:
     Records from dynamic updates are comments, so that an import does not make them records of the document.
     """
     lines = [f"$ORIGIN {zone.own_contents.origin.to_text()}"]
+    if zone.own_contents.alias_owners:
+        lines.append(f"; {HAS_ALIASES}")
     for name, types in sorted(zone.own_contents.sets.items()):
         for type_ in sorted(types, key=lambda type_: (type_ != RdataType.SOA, type_)):
             head = f"{name.to_text()} {types[type_].ttl} IN {type_.name}"
@@ -86,6 +90,11 @@ def write_zone_file(zone: Zone) -> str:
             f"; {record_set.name} {record_set.ttl or zone.ttl} IN {record_set.type} {data}" for data in record_set.data
         ]
     return "\n".join(lines) + "\n"
+
+
+def export_warning_in(text: str) -> Reason | None:
+    """Why other name servers refuse a file from `write_zone_file`; None if it has only standard records."""
+    return HAS_ALIASES if f"\n; {HAS_ALIASES}\n" in text else None
 
 
 def keep_fields(zone: Zone, present: Zone) -> Zone:
