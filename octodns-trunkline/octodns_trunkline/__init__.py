@@ -40,7 +40,7 @@ class TrunklineProvider(BaseProvider):
     SUPPORTS_MULTIVALUE_PTR = True
     SUPPORTS = frozenset(
         [
-            *["A", "AAAA", "CAA", "CNAME", "DNAME", "DS", "HTTPS", "LOC", "MX", "NAPTR", "NS", "PTR"],
+            *["A", "AAAA", "ALIAS", "CAA", "CNAME", "DNAME", "DS", "HTTPS", "LOC", "MX", "NAPTR", "NS", "PTR"],
             *["SPF", "SRV", "SSHFP", "SVCB", "TLSA", "TXT"],
         ]
     )
@@ -65,8 +65,11 @@ class TrunklineProvider(BaseProvider):
             return False
         steered = {(domain["name"], domain["type"]): domain for domain in stored["access_domains"]}
         record_sets = list(_rrsets(stored_zone))
-        for record in Record.from_rrsets(zone, record_sets, lenient=lenient, source=self):
-            zone.add_record(self._with_dynamic(record, steered, stored, lenient), lenient=lenient)
+        for record_set in record_sets:
+            # octoDNS refuses an ALIAS below the apex or beside addresses, but it must be able to read and delete one.
+            is_lenient = lenient or record_set._type == "ALIAS"
+            (record,) = Record.from_rrsets(zone, [record_set], lenient=is_lenient, source=self)
+            zone.add_record(self._with_dynamic(record, steered, stored, lenient), lenient=is_lenient)
         known = {(record_set.name, record_set._type) for record_set in record_sets}
         for (name, type), domain in steered.items():  # a CNAME has no record beside the access domain
             is_missing = (f"{name}.", type) not in known and f"{name}.".endswith(f".{zone.name}")
@@ -99,13 +102,14 @@ class TrunklineProvider(BaseProvider):
         name = plan.desired.name.rstrip(".")
         stored = self._read_configuration()
         zone = _find_zone(stored, name) or {"name": name}
-        records = {(body.get("name", "@"), body["type"]): body for body in zone.get("records", ())}
+        records = {_key_of(body, name): body for body in zone.get("records", ())}
         documents: Documents = {section: [] for section in SECTIONS}
         changed: list[tuple[str, str]] = []
         for change in plan.changes:
             owner = change.record.name or "@"
             type = change.record._type
-            records.pop((owner, type), None)
+            key = _absolute_name(owner, name), type
+            records.pop(key, None)
             changed.append((change.record.fqdn.rstrip("."), type))
             new = change.new
             if not new:
@@ -115,7 +119,7 @@ class TrunklineProvider(BaseProvider):
                 for section, bodies in documents_of(new).items():
                     documents[section] += bodies
             if not (is_dynamic and type == "CNAME"):
-                records[owner, type] = {"name": owner, "type": type, "ttl": new.ttl, "data": new.to_rrset().rdatas}
+                records[key] = {"name": owner, "type": type, "ttl": new.ttl, "data": new.to_rrset().rdatas}
         zone = {**zone, "records": list(records.values())}
         self._request("POST", "/v1/apply", json={"zones": [zone], **documents})
         for section, key in _unused(changed, stored, documents):
@@ -144,9 +148,24 @@ def _rrsets(zone: dict[str, Any]) -> Iterator[Rrset]:
     """The record sets of a stored zone, with absolute names."""
     for record_set in zone.get("records", ()):
         name = record_set.get("name", "@")
-        if name and record_set["type"] in TrunklineProvider.SUPPORTS:
+        type = _type_of(record_set)
+        if name and type in TrunklineProvider.SUPPORTS:
             ttl = record_set.get("ttl") or zone.get("ttl", DEFAULT_TTL)
-            yield Rrset(_absolute_name(name, zone["name"]), record_set["type"], ttl, record_set["data"])
+            data = record_set["data"]
+            if type == "ALIAS":
+                data = [_absolute_name(target, zone["name"]) for target in data]
+            yield Rrset(_absolute_name(name, zone["name"]), type, ttl, data)
+
+
+def _type_of(record_set: dict[str, Any]) -> str:
+    """The type as octoDNS calls it. trunkline also reads ANAME as ALIAS."""
+    type = str(record_set["type"]).upper()
+    return "ALIAS" if type == "ANAME" else type
+
+
+def _key_of(record_set: dict[str, Any], zone_name: str) -> tuple[str, str]:
+    """The absolute name and the type of a stored record set."""
+    return _absolute_name(record_set.get("name", "@"), zone_name), _type_of(record_set)
 
 
 def _absolute_name(name: str, zone_name: str) -> str:

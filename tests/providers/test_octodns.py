@@ -8,8 +8,12 @@ from octodns.provider.yaml import YamlProvider
 from octodns.zone import Zone
 from octodns_trunkline import TrunklineProvider
 
+from tests.support import given
 from tests.support.processes import running_node
+from tests.support.scripted_dns import scripted_dns
 from tests.support.waiting import eventually
+from trunkline.client import Client
+from trunkline.documents.zones.zone import Zone as ZoneDocument
 
 CONFIG = """
 '':
@@ -49,7 +53,8 @@ cdn:
 def node(tmp_path_factory):
     """The URL and the token of a running node."""
     state = tmp_path_factory.mktemp("octodns") / "state"
-    with running_node(state) as node:
+    hosts = {("d1.example.net", "A"): ["192.0.2.81"], ("d2.example.net", "A"): ["192.0.2.82"]}
+    with scripted_dns(hosts) as resolver, running_node(state, "--resolver", resolver.address) as node:
         eventually(node.is_ready)
         yield f"http://127.0.0.1:{node.http}", (state / "token").read_text().strip()
 
@@ -62,9 +67,9 @@ def _plan(node, folder, text):
     return provider, provider.plan(wanted)
 
 
-def _addresses(node, client):
+def _addresses(node, client, name="www.example.com"):
     url, token = node
-    request = urllib.request.Request(f"{url}/v1/explain?name=www.example.com&from={client}")
+    request = urllib.request.Request(f"{url}/v1/explain?name={name}&from={client}")
     request.add_header("Authorization", f"Bearer {token}")
 
     return set(json.load(urllib.request.urlopen(request))["answer"])
@@ -86,3 +91,29 @@ def test_changes_and_deletions(node, tmp_path):
     provider.apply(plan)
     assert _plan(node, tmp_path, without)[1] is None
     assert provider._read_configuration()["pools"] == []
+
+
+def _with_alias(host):
+    return f"'':\n- {{type: NS, values: [ns1.example.net., ns2.example.net.]}}\n- {{type: ALIAS, value: {host}}}\n"
+
+
+def test_an_alias_is_written_answered_and_changed(node, tmp_path):
+    for host, ip in (("d1.example.net.", "192.0.2.81"), ("d2.example.net.", "192.0.2.82")):
+        provider, plan = _plan(node, tmp_path, _with_alias(host))
+        provider.apply(plan)
+        assert _plan(node, tmp_path, _with_alias(host))[1] is None
+        eventually(lambda: _addresses(node, "8.8.8.8", "example.com"), {ip}.__eq__)
+
+
+def test_aliases_in_other_notations_are_read_and_deleted(node, tmp_path):
+    records = given.records("example.com.", "aname", "d1.example.net."), given.records("shop", "ALIAS", "@")
+    with Client(*node) as client:
+        name_servers = given.records("@", "NS", "ns1.example.net.", "ns2.example.net.")
+        client.apply([ZoneDocument(name="example.com", records=(name_servers, *records))])
+    zone = Zone("example.com.", [])
+    TrunklineProvider("trunkline", *node).populate(zone)
+    aliases = {record.name: record.value for record in zone.records if record._type == "ALIAS"}
+    assert aliases == {"": "d1.example.net.", "shop": "example.com."}
+    provider, plan = _plan(node, tmp_path, _with_alias("d2.example.net."))
+    provider.apply(plan)
+    assert _plan(node, tmp_path, _with_alias("d2.example.net."))[1] is None

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from trunkline.providers.conversion import DEFAULT, Conversion, Group, Server, with_endpoint
 
-STEERED_TYPES = ("A", "AAAA", "CNAME")
+STEERED_TYPES = ("A", "AAAA", "CNAME", "ALIAS")
 """The record types that can depend on the line in trunkline."""
 
 
@@ -24,7 +24,7 @@ class LineRecord:
     weight: int | None = None
 
 
-TYPES_ENDING_IN_NAME = ("CNAME", "DNAME", "MX", "NS", "PTR", "SRV")
+TYPES_ENDING_IN_NAME = ("ALIAS", "CNAME", "DNAME", "MX", "NS", "PTR", "SRV")
 """Types whose data end with a domain name."""
 
 
@@ -50,12 +50,36 @@ def add_line_records(
         steered = {type: by_type.pop(type) for type in STEERED_TYPES if type in by_type}
         for type, record_set in by_type.items():
             _add_unsteered(name, type, record_set, conversion)
-        groups = {type: _groups(name, record_set, conversion, weighted or {}) for type, record_set in steered.items()}
-        aliases = groups.pop("CNAME", [])
-        if not groups:
-            conversion.steer(name, "CNAME", _lowest_ttl(steered.get("CNAME", ())), aliases)
-        for type, address_groups in groups.items():
-            conversion.steer(name, type, _lowest_ttl(steered[type]), _with_aliases(address_groups, aliases))
+        _add_steered(name, steered, conversion, weighted or {})
+
+
+def _add_steered(
+    name: str,
+    records: Mapping[str, Sequence[LineRecord]],
+    conversion: Conversion,
+    weighted: Mapping[tuple[str, str, str], bool],
+) -> None:
+    """Adds the addresses and host names of a name; `records` has them by type.
+
+    A line gets its addresses, or else its ALIAS records, or else its CNAMEs.
+    """
+    if not records:
+        return
+    groups = {type: _groups(name, record_set, conversion, weighted) for type, record_set in records.items()}
+    if records.keys() == {"CNAME"}:
+        conversion.steer(name, "CNAME", _lowest_ttl(records["CNAME"]), groups["CNAME"])
+        return
+    aliases = groups.get("ALIAS", [])
+    cnames = groups.get("CNAME", [])
+    has_addresses = "A" in records or "AAAA" in records
+    for type in ("A", "AAAA"):
+        if type not in records and has_addresses:  # the lines with addresses must not get the hosts of other lines
+            if aliases or (cnames and name in conversion.zones):
+                conversion.decide(name, f"has addresses beside host names: after the import, it has no {type} records")
+            continue
+        flattened = [group.flattened(type) for group in aliases]
+        merged = _with_hosts(_with_hosts(groups.get(type, []), flattened), cnames)
+        conversion.steer(name, type, _lowest_ttl(records.get(type) or records["ALIAS"]), merged)
 
 
 def _lowest_ttl(records: Iterable[LineRecord]) -> int | None:
@@ -107,11 +131,11 @@ def _group(name: str, records: Sequence[LineRecord], conversion: Conversion, is_
     return Group(tuple(servers), policy="weight" if is_weighted else "round_robin") if servers else None
 
 
-def _with_aliases(address_groups: Sequence[Group], aliases: Sequence[Group]) -> list[Group]:
-    """The addresses of a name, and its CNAMEs on the lines that have no addresses."""
-    taken_lines = {line for group in address_groups for line in group.lines}
-    groups = list(address_groups)
-    for alias in aliases:
-        if free_lines := tuple(line for line in alias.lines if line not in taken_lines):
-            groups.append(Group(alias.servers, free_lines, alias.policy))
+def _with_hosts(preferred: Sequence[Group], hosts: Sequence[Group]) -> list[Group]:
+    """The preferred groups of a name, and its groups of host names on the remaining lines."""
+    taken_lines = {line for group in preferred for line in group.lines}
+    groups = list(preferred)
+    for group in hosts:
+        if free_lines := tuple(line for line in group.lines if line not in taken_lines):
+            groups.append(replace(group, lines=free_lines))
     return groups

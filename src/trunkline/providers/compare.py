@@ -19,6 +19,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.dns_name import normalize_name, to_text
 from trunkline.documents.reading.read import read_data
+from trunkline.documents.zones.alias import ALIAS
 from trunkline.errors import NotFound
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.providers.other_server import OtherAnswer, OtherServer
@@ -170,13 +171,16 @@ class Comparer:
         """Whether both servers return the same set of records.
 
         If this node draws addresses by weight, the other server is queried until it has returned all of them. If the
-        draw is sticky, any of them is enough: the other server may keep the same client at another one.
+        draw is sticky, any of them is enough: the other server may keep the same client at another one. A
+        CNAME of the other server equals the IP addresses of the same host, if this node flattens it.
         """
         seen = {*answer.data}
         ours = {*_data(row)}
         if seen == ours:
             return True
         explanation = self._client.explain(question.name, row.asker, question.type)
+        if seen <= {host.host for host in explanation.hosts}:
+            return True
         shares = _shares(config, explanation)
         if of_other_networks := _endpoints_of_other_networks(explanation):
             return bool(seen) and seen <= {*ours, *shares, *of_other_networks}
@@ -199,6 +203,7 @@ def _shares(config: Config, explanation: Explanation) -> Mapping[str, float]:
     if not domain:
         return {}
     shares: dict[str, float] = {}
+    ips_by_host = {host.host: [ip for ip in host.ips if ip not in host.left_out] for host in explanation.hosts}
     chosen_pools = {pool.name: pool for pool in explanation.pools if pool.chosen}
     pool_weights = {ref.pool: ref.weight for ref in domain.pools if ref.pool in chosen_pools}
     for pool_name, pool_chance in _chances(pool_weights, domain.policy).items():
@@ -208,7 +213,8 @@ def _shares(config: Config, explanation: Explanation) -> Mapping[str, float]:
         policy = "weight" if pool.type == "domain" else pool.policy  # an answer has only one CNAME
         for address, chance in _chances(weights, policy).items():
             endpoint = _plain(servers[address].endpoint or "")
-            shares[endpoint] = min(1.0, shares.get(endpoint, 0.0) + pool_chance * chance)
+            for data in ips_by_host.get(endpoint, [endpoint]):
+                shares[data] = min(1.0, shares.get(data, 0.0) + pool_chance * chance)
     return shares
 
 
@@ -231,9 +237,11 @@ def _chances(weights: Mapping[str, int], policy: str) -> Mapping[str, float]:
 
 
 def _questions(config: Config, zone: str) -> Iterator[Question]:
-    """All names and types of a zone."""
+    """All names and types of a zone. An ALIAS record stands for A and AAAA."""
     sets = config.zones[zone].contents.sets
-    questions = {Question(to_text(name), type.name) for name, types in sets.items() for type in types}
+    questions = {Question(to_text(name), type.name) for name, types in sets.items() for type in types if type != ALIAS}
+    aliased_names = map(to_text, config.zones[zone].contents.alias_owners)
+    questions |= {Question(name, type) for name in aliased_names for type in ("A", "AAAA")}
     questions |= {Question(domain.name, domain.type) for domain in _access_domains(config, zone)}
     yield from sorted(question for question in questions if question.type not in NOT_COMPARED)
 

@@ -30,15 +30,25 @@ MAX_NAME_LENGTH = 122
 SERVERS_IN_POOL_NAME = 2
 
 RECORD_TYPE_OF = {"IPv4": "A", "IPv6": "AAAA", "domain": "CNAME"}
+POOL_TYPE_OF = {"A": "IPv4", "AAAA": "IPv6"}
 
 
 @dataclass(frozen=True, slots=True)
 class Server:
-    """A server in an answer: an IP address or the target of a CNAME. `monitors` are names of monitors."""
+    """A server in an answer: an IP address or a host name. `monitors` are names of monitors.
+
+    A host name is answered as a CNAME, unless it is `flattened_to` its IPv4 or IPv6 addresses.
+    """
 
     endpoint: str
     weight: int = 1
     monitors: tuple[str, ...] = ()
+    flattened_to: str = ""
+
+    def flattened(self, record_type: str) -> Server:
+        """The server for answers of the type A or AAAA that cannot be a CNAME. An IP address stays as it is."""
+        is_host_name = endpoint_type(self.endpoint) == "domain"
+        return replace(self, flattened_to=POOL_TYPE_OF[record_type]) if is_host_name else self
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,12 +68,22 @@ class Group:
     @property
     def type(self) -> str:
         """IPv4, IPv6 or domain."""
-        return endpoint_type(self.servers[0].endpoint)
+        return self.servers[0].flattened_to or endpoint_type(self.servers[0].endpoint)
+
+    @property
+    def has_flattened(self) -> bool:
+        """Whether a server is a flattened host name."""
+        return any(server.flattened_to for server in self.servers)
+
+    def flattened(self, record_type: str) -> Group:
+        """The group with its host names flattened, for answers of the type A or AAAA."""
+        return replace(self, servers=tuple(server.flattened(record_type) for server in self.servers))
 
     @property
     def is_a_record_set(self) -> bool:
         """Whether every client gets all of these servers at all times, so that ordinary records are enough."""
-        all_together = len(self.servers) == 1 or (self.policy == "round_robin" and self.type != "domain")
+        has_only_ips = self.type != "domain" and not self.has_flattened
+        all_together = len(self.servers) == 1 or (self.policy == "round_robin" and has_only_ips)
         return all_together and self.lines == (DEFAULT,) and not any(server.monitors for server in self.servers)
 
 
@@ -77,6 +97,13 @@ class Decision(NamedTuple):
 class _RecordSet(NamedTuple):
     ttl: int | None
     data: list[str]
+
+
+class _SingleHost(NamedTuple):
+    """A flattened host name that all clients get at all times."""
+
+    ttl: int | None
+    host: str
 
 
 @dataclass(slots=True)
@@ -93,6 +120,8 @@ class Conversion:
     documents: dict[str, dict[str, Body]] = field(default_factory=lambda: defaultdict(dict))
     """Finished objects by section and key, except for zones."""
     _records: dict[tuple[str, str], _RecordSet] = field(default_factory=dict)
+    _single_hosts: dict[str, dict[str, _SingleHost]] = field(default_factory=dict)
+    """By name and type. They are added last, because the same host for A and AAAA becomes one ALIAS record."""
 
     def decide(self, name: str, text: str) -> None:
         """Notes a decision, once."""
@@ -110,12 +139,22 @@ class Conversion:
                 record_set.data.append(value)
 
     def steer(self, name: str, type: str, ttl: int | None, groups: Sequence[Group], policy: str = "") -> None:
-        """Adds a name whose answers depend on the client or on health. If they do not, it becomes a record."""
+        """Adds a name whose answers depend on the client or on health. If they do not, it becomes a record.
+
+        The type ALIAS stands for A and AAAA with flattened host names.
+        """
         if not groups:
+            return
+        if type == "ALIAS":
+            for address_type in POOL_TYPE_OF:
+                self.steer(name, address_type, ttl, [group.flattened(address_type) for group in groups], policy)
             return
         if len(groups) == 1 and groups[0].is_a_record_set:
             (group,) = groups
-            self.record(name, RECORD_TYPE_OF[group.type], ttl, map(_record_data, group.servers))
+            if group.has_flattened:
+                self._single_hosts.setdefault(name, {})[type] = _SingleHost(ttl, group.servers[0].endpoint)
+            else:
+                self.record(name, RECORD_TYPE_OF[group.type], ttl, map(_record_data, group.servers))
             return
         is_by_line = any(group.lines != (DEFAULT,) for group in groups)
         if is_by_line and not any(DEFAULT in group.lines for group in groups):
@@ -126,7 +165,16 @@ class Conversion:
     def add_access_domain(
         self, name: str, type: str, ttl: int | None, groups: Sequence[Group], policy: str, *, sticky: bool = False
     ) -> None:
-        """Adds an access domain with its pools and addresses. `sticky` applies to the draw among its pools."""
+        """Adds an access domain with its pools and addresses. `sticky` applies to the draw among its pools.
+
+        The apex of a zone cannot have a CNAME, so its host names are flattened.
+        """
+        if name in self.zones and type == "CNAME":
+            for address_type in POOL_TYPE_OF:
+                self.add_access_domain(name, address_type, ttl, groups, policy, sticky=sticky)
+            return
+        if name in self.zones:
+            groups = [group.flattened(type) for group in groups]
         pools = [(self._pool(group), group) for group in groups]
         weights: dict[str, int] = defaultdict(int)
         for pool, group in pools:
@@ -181,17 +229,29 @@ class Conversion:
 
     def sections(self) -> Mapping[str, list[Body]]:
         """All objects by section, for `read_data`."""
-        self._replace_aliases()
+        self._add_single_hosts()
+        self._replace_cnames()
         sections = {"zones": list(self._zones())}
         for section in ("lines", "monitors", "addresses", "pools", "access_domains"):
             sections[section] = list(self.documents[section].values())
         return {section: bodies for section, bodies in sections.items() if bodies}
 
-    def _replace_aliases(self) -> None:
+    def _add_single_hosts(self) -> None:
+        """Adds an ALIAS record for each name with the same host for A and AAAA. Other names get an access domain for
+        each of their types, so that a name without IPv6 addresses does not get any."""
+        for name, by_type in self._single_hosts.items():
+            if by_type.get("A") == by_type.get("AAAA"):
+                ttl, host = by_type["A"]
+                self.record(name, "ALIAS", ttl, [f"{host}."])
+                continue
+            for type, (ttl, host) in by_type.items():
+                self.add_access_domain(name, type, ttl, [Group((Server(host).flattened(type),))], "sequence")
+
+    def _replace_cnames(self) -> None:
         """Replaces each CNAME record that shares its name with other records.
 
         DNS does not allow this, but some providers accept it. An access domain answers with the same CNAME, and leaves
-        the other records as they are.
+        the other records as they are. At the apex, the CNAME becomes an ALIAS record.
         """
         types: dict[str, set[str]] = defaultdict(set)
         for name, type in self._records:
@@ -199,11 +259,12 @@ class Conversion:
         for domain in self.documents["access_domains"].values():
             types[domain["name"]].add(f"steered {domain['type']}")
         for name, types_of_name in types.items():
-            if "CNAME" not in types_of_name or len(types_of_name) == 1:
+            is_alone = len(types_of_name) == 1 and name not in self.zones
+            if "CNAME" not in types_of_name or is_alone:
                 continue
             ttl, data = self._records.pop((name, "CNAME"))
             if name in self.zones:
-                self.decide(name, f"is an alias for {data[0]} at the apex of its zone: add the addresses of that name")
+                self.record(name, "ALIAS", ttl, data)
                 continue
             group = Group(tuple(Server(target.rstrip(".")) for target in data[:1]))
             for type in ("A", "AAAA"):
@@ -262,10 +323,12 @@ class Conversion:
             body["sticky"] = True
         if remark:
             body["remark"] = remark
-        return self._named("pools", group.name or _name_of_pool(group.servers), body)
+        return self._named("pools", group.name or _name_of_pool(group), body)
 
     def _address(self, server: Server) -> str:
         body: Body = {"endpoint": server.endpoint}
+        if server.flattened_to:
+            body["flatten"] = True
         if server.monitors:
             body["monitors"] = list(server.monitors)
         elif self.monitor:
@@ -285,10 +348,13 @@ class Conversion:
             candidate = f"{usable_name(name)} ({number})"
 
 
-def _name_of_pool(servers: Sequence[Server]) -> str:
-    name = ", ".join(server.endpoint for server in servers[:SERVERS_IN_POOL_NAME])
-    unnamed_count = len(servers) - SERVERS_IN_POOL_NAME
-    return f"{name} and {unnamed_count} more" if unnamed_count > 0 else name
+def _name_of_pool(group: Group) -> str:
+    """The first endpoints. Flattened host names can be in an IPv4 and an IPv6 pool, so the type is added to them."""
+    name = ", ".join(server.endpoint for server in group.servers[:SERVERS_IN_POOL_NAME])
+    unnamed_count = len(group.servers) - SERVERS_IN_POOL_NAME
+    if unnamed_count > 0:
+        name += f" and {unnamed_count} more"
+    return f"{name} {group.type}" if group.has_flattened else name
 
 
 def usable_name(name: str) -> str:

@@ -21,7 +21,7 @@ from trunkline.providers.conversion import (
     with_endpoint,
 )
 from trunkline.providers.export import ExportFile, Json, Provider, refused
-from trunkline.providers.route53 import CONTINENTS
+from trunkline.providers.route53 import ALIAS_TTL, CONTINENTS
 
 DEFAULT_TTL = 3600
 """Seconds; the default of octoDNS."""
@@ -55,23 +55,36 @@ def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
         conversion.zones.add(zone)
         for relative, records in names.items():
             for record in records if isinstance(records, list) else [records]:
-                _add(full_name(str(relative), zone), record, conversion)
+                _add(full_name(str(relative), zone), zone, record, conversion)
 
 
-def _add(name: str, record: Json, conversion: Conversion) -> None:
-    type = str(record["type"])
+def _add(name: str, zone: str, record: Json, conversion: Conversion) -> None:
+    type = "ALIAS" if record["type"] == "ANAME" else str(record["type"])
     ttl = int(record.get("ttl", DEFAULT_TTL))
     if (record.get("octodns") or {}).get("ignored"):
         conversion.decide(name, f"its {type} record is ignored by octoDNS: left out")
-    elif "dynamic" in record and type in ("A", "AAAA", "CNAME"):
+    elif "dynamic" in record and type in ("A", "AAAA", "CNAME", "ALIAS"):
         conversion.steer(name, type, ttl, [*_groups(name, record, conversion)], "source_nearest")
-    elif type == "ALIAS":
-        conversion.record(name, "CNAME", ttl, [str(record["value"])])
+    elif type == "Route53Provider/ALIAS":
+        for alias in _as_list(record.get("values", record.get("value"))):
+            _add_route53_alias(name, zone, alias, conversion)
     elif type == "URLFWD":
         conversion.decide(name, "is forwarded to another URL, which has no equivalent: a web server has to redirect")
     else:
         values = record.get("values", record.get("value"))
         conversion.record(name, type, ttl, [_data(type, value) for value in _as_list(values)])
+
+
+def _add_route53_alias(name: str, zone: str, alias: Json, conversion: Conversion) -> None:
+    """Adds an alias for one record type. Its target is relative to the zone, unless it is a service of AWS."""
+    type = str(alias.get("type", "A"))
+    written = str(alias.get("name") or "")
+    is_absolute = written.endswith(".") or bool(alias.get("hosted-zone-id"))
+    target = normalize_name(written) if is_absolute else full_name(written, zone)
+    if type in ("A", "AAAA"):
+        conversion.steer(name, type, ALIAS_TTL, [Group((Server(target).flattened(type),))])
+    else:
+        conversion.decide(name, f"its {type} records are an alias for {target}: add those of that name")
 
 
 def _data(type: str, value: Any) -> str:

@@ -78,6 +78,9 @@ class _Zone:
         first = self.sets[key][0]
         if "SetIdentifier" not in first and "AliasTarget" not in first:
             self.conversion.record(name, type, first.get("TTL"), _values(first))
+        elif type not in ("A", "AAAA", "CNAME") and "AliasTarget" in first:
+            target = _name(first["AliasTarget"]["DNSName"])
+            self.conversion.decide(name, f"its {type} records are an alias for {target}: add those of that name")
         elif type not in ("A", "AAAA", "CNAME"):
             self.conversion.decide(
                 name, f"its {type} records depend on the client: after the import, all get the first ones"
@@ -86,11 +89,7 @@ class _Zone:
         else:
             groups, policy = self.groups(key, MAX_ALIASES)
             ttl = min((record_set["TTL"] for record_set in self.sets[key] if record_set.get("TTL")), default=ALIAS_TTL)
-            if len(groups) == 1 and groups[0].type == "domain" and name in self.conversion.zones:
-                target = groups[0].servers[0].endpoint
-                self.conversion.decide(name, f"is an alias for {target}: add the {type} records of that name")
-            else:
-                self.conversion.steer(name, type, ttl, groups, policy)
+            self.conversion.steer(name, type, ttl, groups, policy)
 
     def groups(self, key: Key, aliases_left: int) -> tuple[list[Group], str]:
         """The groups of a name and type, and the policy that chooses among them; aliases are followed."""
@@ -169,7 +168,7 @@ class _Zone:
             return Group(tuple(with_endpoint(Server(value, monitors=monitors)) for value in _values(record_set)))
         target = _name(alias["DNSName"])
         if (target, type) not in self.sets:
-            return Group((with_endpoint(Server(target, monitors=self._monitors(name, record_set))),))
+            return Group((self._host(name, type, record_set),))
         if not aliases_left:
             self.conversion.decide(name, f"leads back to itself through {target}: left out")
             return None
@@ -181,6 +180,17 @@ class _Zone:
             groups = groups[:1]
         servers = [replace(server, weight=group.weight) for group in groups for server in group.servers]
         return Group(tuple(servers), policy=policy or groups[0].policy) if servers else None
+
+    def _host(self, name: str, type: str, record_set: Json) -> Server:
+        """The target of an alias that is not in the export, such as a load balancer. Route 53 answers with its IP
+        addresses, so it is flattened."""
+        alias = record_set["AliasTarget"]
+        server = with_endpoint(Server(_name(alias["DNSName"]), monitors=self._monitors(name, record_set)))
+        can_fail_over = "SetIdentifier" in record_set and alias.get("EvaluateTargetHealth")
+        if can_fail_over and not server.monitors and not self.conversion.monitor:
+            cause = f"Route 53 knows the health of {server.endpoint} (EvaluateTargetHealth), and trunkline does not"
+            self.conversion.decide(name, f"{cause}: for failover, add a monitor, such as --monitor https")
+        return server if type == "CNAME" else server.flattened(type)
 
     def _monitors(self, name: str, record_set: Json) -> tuple[str, ...]:
         check_id = record_set.get("HealthCheckId")

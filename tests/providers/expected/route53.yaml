@@ -15,6 +15,10 @@ zones:
     type: TXT
     ttl: 300
     data: ['"beside an alias"']
+  - name: cdn
+    type: ALIAS
+    ttl: 60
+    data: [d111111abcdef8.cloudfront.net.]
 
 monitors:
 - {name: https app.example.com 443 health, protocol: https, interval: 10.0, evaluation_count: 3, port: 443,
@@ -41,7 +45,8 @@ addresses:
 - {name: 198.51.100.8, endpoint: 198.51.100.8}
 - {name: 10.0.0.40, endpoint: 10.0.0.40}
 - {name: 192.0.2.40, endpoint: 192.0.2.40}
-- {name: d111111abcdef8.cloudfront.net, endpoint: d111111abcdef8.cloudfront.net}
+- {name: dualstack.web-1.us-east-1.elb.amazonaws.com, endpoint: dualstack.web-1.us-east-1.elb.amazonaws.com,
+  flatten: true}
 
 pools:
 - name: 192.0.2.1
@@ -71,9 +76,8 @@ pools:
   addresses: [10.0.0.40]
 - name: 192.0.2.40
   addresses: [192.0.2.40]
-- name: d111111abcdef8.cloudfront.net
-  type: domain
-  addresses: [d111111abcdef8.cloudfront.net]
+- name: dualstack.web-1.us-east-1.elb.amazonaws.com IPv4
+  addresses: [dualstack.web-1.us-east-1.elb.amazonaws.com]
 
 access_domains:
 - name: www.example.com
@@ -118,15 +122,10 @@ access_domains:
     lines: [cidr-head-office]
   - pool: 192.0.2.40
     lines: [default]
-- name: cdn.example.com
+- name: example.com
   enabled: true
   policy: sequence
-  pools: [d111111abcdef8.cloudfront.net]
-- name: cdn.example.com
-  type: AAAA
-  enabled: true
-  policy: sequence
-  pools: [d111111abcdef8.cloudfront.net]
+  pools: [dualstack.web-1.us-east-1.elb.amazonaws.com IPv4]
 
 lines:
 - name: cidr-head-office
@@ -134,9 +133,8 @@ lines:
   networks: [10.0.0.0/22, '2001:db8:10::/48']
 
 # Messages:
-# 4 record sets, 9 access domains, 6 lines
-# 5 to look at:
-#   example.com  is an alias for dualstack.web-1.us-east-1.elb.amazonaws.com: add the A records of that name
+# 5 record sets, 8 access domains, 6 lines
+# 4 to look at:
 #   www.example.com  has an answer for US-CA alone, which is not a line in trunkline: left out
 #   api.example.com  a record set has the weight 0, which is used only if all others fail: left out
 #   near.example.com  is answered by latency or distance: after the import by continent, others get the first
