@@ -100,13 +100,12 @@ def results_of(addresses: Iterable[AddressStatus], id: DocumentId) -> list[Resul
     results: list[Result] = []
     for address in addresses:
         for task in address.tasks:
+            endpoint = f" ({task.endpoint})" if task.endpoint else ""
             if id == ("address", address.name):
                 monitor = f"{task.monitor}:{task.port}" if task.port else task.monitor
-                if task.endpoint:
-                    monitor += f" ({task.endpoint})"
-                results += [Result(monitor, report) for report in task.places]
+                results += [Result(monitor + endpoint, report) for report in task.places]
             elif id == ("monitor", task.monitor):
-                results += [Result(address.name, report) for report in task.places]
+                results += [Result(address.name + endpoint, report) for report in task.places]
     return sorted(results, key=lambda result: task_state(result.report) is not DOWN)
 
 

@@ -89,7 +89,8 @@ def _milliseconds(checks: Sequence[Check]) -> list[float]:
 
 def _title(task: CheckedTask) -> str:
     port = f":{task.port}" if task.port else ""
-    return f"{task.monitor}{port} · {task.place}"
+    ip = f" ({task.ip})" if task.ip else ""
+    return f"{task.monitor}{port}{ip} · {task.place}"
 
 
 def _summary(t: Translator, checks: Sequence[Check]) -> str:

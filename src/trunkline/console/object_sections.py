@@ -21,6 +21,7 @@ from trunkline.console.event_markup import change_kind
 from trunkline.console.forms.escapes import with_escapes
 from trunkline.console.forms.related import RelatedDocuments, failover_time
 from trunkline.console.health import draw_checks, draw_health_history, draw_monitor_checks
+from trunkline.console.hosts import draw_hosts
 from trunkline.console.i18n import Translator
 from trunkline.console.labels.layout import LAYOUTS, Field, Values
 from trunkline.console.latency_chart import draw_latencies
@@ -267,6 +268,7 @@ Section = Callable[[DraftSession, DocumentId], Update | None]
 SECTIONS: Mapping[str, tuple[Section, ...]] = {
     "pool": (draw_members, draw_traffic, draw_users, draw_settings, draw_health_history, draw_history),
     "address": (
+        draw_hosts,
         draw_results,
         draw_users,
         draw_traffic,

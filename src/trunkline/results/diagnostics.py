@@ -24,6 +24,7 @@ class Considered:
     lines: tuple[str, ...] = ()
     endpoint: str | None = None
     addresses: tuple[Considered, ...] = ()
+    flatten: bool = False
 
 
 @dataclass(frozen=True)

@@ -128,7 +128,7 @@ def _card(t: Translator, document: Document, facts: tuple[str, ...], state: Cons
 def _facts(t: Translator, document: Document, domain: AccessDomain) -> tuple[str, ...]:
     """The short texts of a card. A pool shows its policy only if it has several addresses to choose from."""
     if isinstance(document, Address):
-        return (document.endpoint,)
+        return (document.shown_endpoint,)
     if isinstance(document, Pool):
         references = [reference for reference in domain.pools if reference.pool == document.name]
         facts = [t.line(line) for reference in references for line in reference.lines]

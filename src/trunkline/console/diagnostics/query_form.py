@@ -13,6 +13,7 @@ from nicegui import ui
 
 from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.drafts.draft import members
+from trunkline.console.hosts import endpoint_of
 from trunkline.console.page import PageContext
 from trunkline.console.parts.fields import search_select
 from trunkline.console.parts.refresh import RefreshTask
@@ -107,7 +108,7 @@ async def read_addresses(ctx: PageContext, access_domains: Iterable[str]) -> Con
 
 
 def names_by_endpoint(state: ConsoleState, name: str = "", type: str = "A") -> Mapping[str, str]:
-    """Endpoint → name of its address.
+    """Endpoint, as answers show it → name of its address.
 
     If several addresses share an endpoint, the addresses of the access domain `name`/`type` are preferred.
     """
@@ -115,7 +116,7 @@ def names_by_endpoint(state: ConsoleState, name: str = "", type: str = "A") -> M
     domain_addresses = {address.key for pool in pools for address in members(state.documents.get(pool))}
     addresses_by_endpoint: defaultdict[str, list[str]] = defaultdict(list)
     for row in state.addresses:
-        addresses_by_endpoint[row.endpoint].append(row.name)
+        addresses_by_endpoint[endpoint_of(row)].append(row.name)
     names = {}
     for endpoint, addresses in addresses_by_endpoint.items():
         used_addresses = [address for address in addresses if address in domain_addresses]

@@ -16,7 +16,7 @@ from trunkline.console.drafts.storage import StoredDraft
 from trunkline.console.forms.controls import Controls
 from trunkline.console.forms.related import FormContent, RelatedDocuments, references
 from trunkline.console.i18n import Translator
-from trunkline.console.labels.layout import DEFAULTS, NEW_LABELS, Values
+from trunkline.console.labels.layout import DEFAULTS, NEW_LABELS, Values, without_hidden_flatten
 from trunkline.console.page import PageContext
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text, dialog_result, titled_dialog
@@ -170,7 +170,7 @@ class FormDialog:
     def _document(self) -> Document:
         """The form's content as a document. Raises DocumentError."""
         fields = KINDS[self._kind].model_for(self._values).model_fields
-        body = {name: value for name, value in self._values.items() if name in fields}
+        body = {name: value for name, value in without_hidden_flatten(self._values).items() if name in fields}
         if self._kind == "address" and not body.get("name"):
             body["name"] = body.get("endpoint", "")
         return parse_document(self._kind, body)

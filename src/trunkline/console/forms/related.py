@@ -9,14 +9,16 @@ from trunkline.client import Json
 from trunkline.console.console_state import STATUS_TYPES, ConsoleState, DocumentId, ObjectStatus
 from trunkline.console.drafts.draft import REFERENCES, Change, Draft, members, parse_document
 from trunkline.console.forms.picker import Option
+from trunkline.console.hosts import endpoint_of
 from trunkline.console.i18n import Translator
-from trunkline.console.labels.layout import Values
+from trunkline.console.labels.layout import Values, without_hidden_flatten
 from trunkline.console.page import PageContext
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.endpoint import endpoint_type, normalize_endpoint
 from trunkline.documents.failover_time import address_detection_time, domain_failover, monitor_failover
+from trunkline.documents.host import shown_endpoint
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address
 from trunkline.documents.words import has_words, plain_punctuation, words_of
@@ -43,7 +45,7 @@ class RelatedDocuments:
         """Suggests the documents that contain the typed words, the best first, also if they are not written yet.
 
         `owner` is the content of the form. If the text is an endpoint that no address has yet, a new address with that
-        endpoint is suggested too.
+        endpoint is suggested too. In an IPv4 or IPv6 pool, a domain name stands for a flattened address.
         """
         if typed:
             await self.read_entered(ctx, kind, typed)
@@ -52,7 +54,8 @@ class RelatedDocuments:
         detail_by_name = {row.name: detail_of(row) for row in page.rows}
         detail_by_name.update(self.names(kind))
         endpoint = _endpoint(typed) if kind == "address" and typed not in detail_by_name else None
-        exact_names = [name for name, detail in detail_by_name.items() if typed == name or endpoint == detail]
+        wanted_detail = _detail_in(owner, endpoint) if endpoint else None
+        exact_names = [name for name, detail in detail_by_name.items() if typed == name or wanted_detail == detail]
         similar_names = [
             name
             for name, detail in detail_by_name.items()
@@ -69,8 +72,10 @@ class RelatedDocuments:
         new_address = Option(endpoint, label=endpoint, detail=ctx.t("new address"), is_exact=True)
         if endpoint_type(endpoint) != "domain":
             return [new_address, *options]
-        if owner.get("type") != "domain":
-            return options
+        if _flattens(owner):
+            if "." not in endpoint:  # a mistyped name of an address is more likely than a host name with one label
+                return options
+            new_address = new_address._replace(detail=ctx.t("new address, flattened to its IP addresses"))
         # The half-typed name of an existing address is a valid domain name too, so existing addresses take precedence.
         return [*options, new_address._replace(is_exact=not options)]
 
@@ -103,15 +108,19 @@ class RelatedDocuments:
 
         A new pool gets the type that suits the access domain's record type. A new address gets the monitors and ports
         of the pool's last address, but not their endpoints, so that the monitors check the new address itself.
+        In an IPv4 or IPv6 pool, it is flattened if it turns out to be a domain name.
         """
         if kind == "pool":
             pool_types = {"A": "IPv4", "AAAA": "IPv6", "CNAME": "domain"}
             return {"type": pool_types[owner.get("type", "A")]}
-        addresses = references("pool", owner) if kind == "address" else ()
-        last_address = self.document(addresses[-1]) if addresses else None
-        if last_address is None:
+        if kind != "address":
             return {}
-        return last_address.model_dump(mode="json", include={"monitors": {"__all__": {"monitor", "port"}}})
+        values: dict[str, Json] = {"flatten": True} if _flattens(owner) else {}
+        addresses = references("pool", owner)
+        last_address = self.document(addresses[-1]) if addresses else None
+        if last_address is not None:
+            values |= last_address.model_dump(mode="json", include={"monitors": {"__all__": {"monitor", "port"}}})
+        return values
 
     def name_of(self, kind: str, entered: str, owner: Values) -> str:
         """The name of the document that the entered text stands for. For an endpoint that no address has, a new address
@@ -120,11 +129,11 @@ class RelatedDocuments:
         endpoint = _endpoint(entered)
         if kind != "address" or entered in names or endpoint is None:
             return entered
-        for name, known_endpoint in names.items():
-            if known_endpoint == endpoint:
+        for name, detail in names.items():
+            if detail == _detail_in(owner, endpoint):
                 return name
         body = {"name": endpoint, "endpoint": endpoint, **self.defaults("address", owner)}
-        new_address = parse_document("address", body)
+        new_address = parse_document("address", without_hidden_flatten(body))
         self.draft = self.draft.with_change(Change(before=None, after=new_address))
         return endpoint
 
@@ -137,6 +146,16 @@ class RelatedDocuments:
             if change and id not in before.changes:
                 created = created.with_change(change) | self.created_for(members(change.after), before)
         return created
+
+
+def _flattens(pool: Values) -> bool:
+    """Whether the domain names in this pool must be flattened."""
+    return pool.get("type") != "domain"
+
+
+def _detail_in(pool: Values, endpoint: str) -> str:
+    """The `detail_of` an address that has this endpoint and suits the pool."""
+    return shown_endpoint(endpoint, is_flattened=_flattens(pool) and endpoint_type(endpoint) == "domain")
 
 
 async def _addresses_with(ctx: PageContext, endpoint: str) -> list[str]:
@@ -166,8 +185,10 @@ def references(kind: str, values: Values) -> list[DocumentId]:
 
 def detail_of(subject: Document | ObjectStatus | None) -> str:
     """The text that is shown beside a name: an address's endpoint, a monitor's protocol, or else the remark."""
-    if isinstance(subject, Address | AddressStatus):
-        return subject.endpoint
+    if isinstance(subject, Address):
+        return subject.shown_endpoint
+    if isinstance(subject, AddressStatus):
+        return endpoint_of(subject)
     if isinstance(subject, Monitor | MonitorStatus):
         return subject.protocol
     return subject.remark if isinstance(subject, Document) else ""
@@ -176,7 +197,7 @@ def detail_of(subject: Document | ObjectStatus | None) -> str:
 def failover_time(kind: str, values: Values, related: RelatedDocuments) -> Reason | None:
     """How long a failover takes, as a sentence. None for pools, and while the content is incomplete or invalid."""
     try:
-        document = parse_document(kind, {"name": "new", **values})  # the user may not have typed a name yet
+        document = parse_document(kind, {"name": "new", **without_hidden_flatten(values)})  # it may have no name yet
         return _time_of(document, Config.of(_referenced(document, related)))
     except (DocumentError, KeyError):
         return None

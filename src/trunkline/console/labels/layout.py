@@ -9,6 +9,7 @@ from typing import Literal
 
 from trunkline.client import Json
 from trunkline.console.i18n import JUDGEMENT
+from trunkline.documents.endpoint import endpoint_type, normalize_endpoint
 from trunkline.documents.monitors.monitor import PROTOCOLS
 from trunkline.documents.monitors.tls import TLS_FIELDS
 from trunkline.policies import all_policies
@@ -72,6 +73,19 @@ def _field_is(name: str, *wanted: Json) -> Callable[[Values], bool]:
 def _uses_tls(values: Values) -> bool:
     """Whether a monitor uses TLS, or still has a setting for it that the user has to remove."""
     return values.get("protocol") == "https" or any(values.get(name) for name in ("tls", "verify", *TLS_FIELDS))
+
+
+def has_host_name(values: Values) -> bool:
+    """Whether the endpoint in the form of an address is a domain name."""
+    try:
+        return endpoint_type(normalize_endpoint(str(values.get("endpoint", "")))) == "domain"
+    except ValueError:
+        return False
+
+
+def without_hidden_flatten(values: Values) -> Values:
+    """The content of a form without `flatten` if that switch is hidden, because only a domain name can be flattened."""
+    return {name: value for name, value in values.items() if name != "flatten" or has_host_name(values)}
 
 
 uses_weights = _policy_has("by_weight")
@@ -177,6 +191,7 @@ POOL = Layout(
 ADDRESS = Layout(
     (
         Field("endpoint", "IP address or domain name"),
+        Field("flatten", "Flatten to IP addresses", applies=has_host_name),
         Field("name", "Name", "empty: the same as the address", only_new=True),
     ),
     "monitors",

@@ -10,10 +10,10 @@ HOST_REASONS = {
     "alias_hidden": "{name} 已有 {type} 记录，该类型不会使用其 ALIAS 记录 | 请删除其中之一",
     "alias_of_other_type": "只有 A 和 AAAA 类型的别名才能转换为 ALIAS 记录",
     "write_target_records": "请写入其目标的记录，或改用 CNAME",
-    "alias_of_resource": "它指向 Azure 资源，而不是主机名",
+    "alias_of_resource": "该别名指向 Azure 资源，而不是主机名",
     "write_alias": "请用该资源的主机名写一条 ALIAS 记录",
     "alias_adds_type": "{name} 的别名转换为 ALIAS 记录后也会应答 {type} 查询，这与 Route 53 不同",
-    "routed_alias_skipped": "已跳过 {name} 的一条别名：它带有路由策略或指向第二个目标，而 ALIAS 记录只能有一个主机",
+    "routed_alias_skipped": "已跳过 {name} 的一条别名：该别名带有路由策略或指向第二个目标，而 ALIAS 记录只能有一个主机",
     "file_has_aliases": "该区域文件含有 ALIAS 记录，BIND、Knot DNS 和 NSD 无法加载 | 请改用区域传送，其中会换成 A 和 AAAA 记录",
     "no_resolver": "没有可用的递归解析器：请在 /etc/resolv.conf 中添加，或用 --resolver 启动进程",
     "at_resolver": "递归解析器 {resolver}：{cause}",
@@ -45,7 +45,7 @@ HOST_REASONS = {
 }
 
 WORDS = {
-    "Flatten: answer with its IP addresses, not with a CNAME": "展平：以其 IP 地址应答，而不是 CNAME",
+    "Flatten to IP addresses": "展平为 IP 地址",
     "new address, flattened to its IP addresses": "新地址，展平为其 IP 地址",
     "IP addresses by line": "各线路的 IP 地址",
     "IP addresses": "IP 地址",

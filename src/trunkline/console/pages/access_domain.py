@@ -16,6 +16,7 @@ from trunkline.console.diagnostics.query_form import page_url
 from trunkline.console.drafts.draft import members, move_onto, with_members
 from trunkline.console.drafts.session import DraftSession, Update
 from trunkline.console.health import draw_checks
+from trunkline.console.hosts import draw_host_table, hosts_of
 from trunkline.console.i18n import Translator
 from trunkline.console.object_sections import draw_history
 from trunkline.console.page import Page, PageContext
@@ -202,11 +203,16 @@ class Panel:
             self._reason = Text("p")
             self._facts = Text("p", classes="answer")
             self._failover = Text("p", classes="quiet")
+            hosts = self._draw_hosts(card.id)
             checks = draw_checks(t, card.id, ui.element("section"))
             parts = () if card.id.kind == "line" else self._parts  # custom lines are edited on the page Lines
-            self._updates = [checks, *(draw(card.id) for draw in parts)]
+            self._updates = [hosts, checks, *(draw(card.id) for draw in parts)]
         self.show(state, graph)
         heading.run_method("focus")
+
+    def _draw_hosts(self, id: DocumentId) -> Update:
+        show_hosts = draw_host_table(self._t, ui.element("section"), with_times=False)
+        return lambda state: show_hosts(hosts_of(state, id))
 
     def close(self) -> None:
         """Closes the panel. The callback `closed` returns the keyboard focus to the card."""

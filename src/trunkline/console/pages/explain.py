@@ -11,6 +11,7 @@ from trunkline.console.canvas.drawing import Drawing
 from trunkline.console.canvas.graph import Card, Edge, Graph
 from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.diagnostics.query_form import QueryForm, Question, first_question, page_url
+from trunkline.console.hosts import draw_host_table
 from trunkline.console.i18n import Translator
 from trunkline.console.page import Group, Page, PageContext
 from trunkline.console.parts.data_table import Cell, draw_row, draw_table
@@ -20,6 +21,7 @@ from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import local_time, parse_time, time_zone_name, utc_time
 from trunkline.console.parts.state import DISABLED, DOWN, UP, State, chip
 from trunkline.console.parts.widgets import Text, panel
+from trunkline.documents.host import shown_endpoint
 from trunkline.errors import TrunklineError
 from trunkline.results.diagnostics import Considered, Explanation
 
@@ -52,6 +54,7 @@ class _Explain:
         self._titles = (t("Lines of the client"), t("Access domain"), t("Pools"), t("Addresses"), t("Answer"))
         with ui.element("div").classes("canvas-page") as self._canvas:
             self._drawing = Drawing(t, self._titles, self._select_card)
+        self._show_hosts = draw_host_table(t, ui.element("section").classes("panel"))
         with panel(t("All steps")) as self._steps:
             self._rows = draw_table((t("Step"), t("Object"), t("State"), t("Reason")), name=t("All steps"))
         self._set_result_visible(False)
@@ -94,6 +97,7 @@ class _Explain:
             self._refused.set_text(self._t.refusal(error))
             self._summary.set_text("")
             self._set_result_visible(False)
+            self._show_hosts(())
             return
         self._refused.set_text("")
         self._show_result(explanation)
@@ -112,6 +116,7 @@ class _Explain:
             sentences.append(self._t.reason(explanation.drain_or_disable_reason))
         self._summary.set_text(" · ".join(sentences))
         self._drawing.show(self._graph)
+        self._show_hosts(explanation.hosts)
         with self._rows.clear():
             for title, cards in zip(self._titles, self._graph.columns, strict=True):
                 for card in cards:
@@ -143,7 +148,7 @@ def explain_graph(t: Translator, explanation: Explanation) -> Graph:
     pools = tuple(
         _member_card(t, "pool", pool, pool.chosen, facts=tuple(map(t.line, pool.lines))) for pool in explanation.pools
     )
-    addresses = _address_cards(t, explanation.pools)
+    addresses = _address_cards(t, explanation.pools) or _alias_cards(t, explanation)
     answer = _answer_card(t, explanation)
     line_edges = tuple(Edge(line.id, domain.id, SELECTED) for line in lines if line.state is SELECTED)
     pool_edges = tuple(Edge(domain.id, pool.id, _edge_state(pool)) for pool in pools)
@@ -159,7 +164,8 @@ def explain_graph(t: Translator, explanation: Explanation) -> Graph:
 
 def _line_card(t: Translator, explanation: Explanation, line: str) -> Card:
     id = DocumentId("line", line)
-    deciding_line = explanation.line or explanation.asker_lines[0]  # by default, the client's most specific line
+    line_of_host = explanation.hosts[0].line if explanation.hosts else None
+    deciding_line = explanation.line or line_of_host or explanation.asker_lines[0]  # the last is the most specific
     if line == deciding_line:
         return Card(id, t.line(line), SELECTED, facts=(explanation.network,))
     return Card(id, t.line(line), NOT_SELECTED, facts=())
@@ -177,6 +183,14 @@ def _domain_card(t: Translator, explanation: Explanation) -> Card:
     return Card(DocumentId("access_domain", key), key, SELECTED, facts=(policy,), reason=reason)
 
 
+def _alias_cards(t: Translator, explanation: Explanation) -> dict[str, Card]:
+    """Name → card of the host of an ALIAS record, which takes the place of an address."""
+    return {
+        host.host: Card(DocumentId("host", host.host), host.host, SELECTED, ("ALIAS",), t.reason(host.reason))
+        for host in explanation.hosts
+    }
+
+
 def _address_cards(t: Translator, pools: Sequence[Considered]) -> dict[str, Card]:
     """Name → card of the addresses. An address that is selected in any selected pool counts as selected."""
     chosen_pools = [pool for pool in pools if pool.chosen]
@@ -185,7 +199,8 @@ def _address_cards(t: Translator, pools: Sequence[Considered]) -> dict[str, Card
     for pool in pools:
         for address in pool.addresses:
             is_chosen = address.name in chosen_names
-            cards[address.name] = _member_card(t, "address", address, is_chosen, facts=(address.endpoint or "",))
+            endpoint = shown_endpoint(address.endpoint or "", is_flattened=address.flatten)
+            cards[address.name] = _member_card(t, "address", address, is_chosen, facts=(endpoint,))
     return cards
 
 

@@ -123,7 +123,7 @@ class _Steps:
                     with ui.element("li"):
                         Text("span", kind_name(t, kind), "quiet")
                         Text("span", display_name(kind, key))
-                        Text("span", document.endpoint if isinstance(document, Address) else "", "mono")
+                        Text("span", document.shown_endpoint if isinstance(document, Address) else "", "mono")
             with ui.element("div").classes("actions"):
                 ui.button(t("Create"), on_click=lambda: self._create(domain, parameters)).props("unelevated")
 

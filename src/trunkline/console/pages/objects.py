@@ -16,6 +16,7 @@ from trunkline.console.drafts.draft import USER_KINDS
 from trunkline.console.drafts.session import DraftSession, Update
 from trunkline.console.forms.dialog import open_form
 from trunkline.console.health import latencies, location_names, milliseconds, worst_result
+from trunkline.console.hosts import endpoint_of
 from trunkline.console.i18n import Translator
 from trunkline.console.labels.layout import NEW_LABELS
 from trunkline.console.object_sections import SECTIONS, reason_text
@@ -330,7 +331,7 @@ def _referrer_links(kind: str, row: ObjectStatus) -> Markup:
 def summary(t: Translator, row: ObjectStatus) -> str:
     """The most important settings of an object, as the text below its name in a list."""
     if isinstance(row, AddressStatus):
-        return row.endpoint
+        return endpoint_of(row)
     if isinstance(row, MonitorStatus):
         port = f":{row.port}" if row.port else ""
         return f"{row.protocol}{port} · " + t("every {seconds} s", seconds=f"{row.interval:g}")

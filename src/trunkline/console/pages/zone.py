@@ -33,7 +33,7 @@ from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain
 from trunkline.documents.reading.decode import decode_text
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.zones.zone import Zone
-from trunkline.documents.zones.zone_file import read_zone_file
+from trunkline.documents.zones.zone_file import export_warning_in, read_zone_file
 from trunkline.errors import DocumentError, NotFound, Problem, TrunklineError
 from trunkline.results.documents import Plan
 
@@ -286,6 +286,10 @@ class _ZonePage:
     async def _export(self) -> None:
         text = await self._ctx.call(self._ctx.client.get_zone_file, self._draft.name)
         ui.download.content(text, f"{self._draft.name}.zone", "text/dns")
+        if warning := export_warning_in(text):
+            ui.notify(
+                self._t.reason(warning), type="warning", multi_line=True, close_button=self._t("Close"), timeout=0
+            )
 
     async def _import(self, event: events.UploadEventArguments) -> None:
         """Imports an uploaded zone file into the draft, and shows the preview."""

@@ -167,7 +167,7 @@ class RecordRowView:
         return named(button, label).on("click", action, args=[])
 
 
-TYPES = ("A", "AAAA", "CNAME", "MX", "TXT", "NS", "SRV", "CAA", "PTR", "HTTPS", "SVCB")
+TYPES = ("A", "AAAA", "CNAME", "ALIAS", "MX", "TXT", "NS", "SRV", "CAA", "PTR", "HTTPS", "SVCB")
 """Suggested record types; others can be entered too."""
 
 

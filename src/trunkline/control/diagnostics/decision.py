@@ -256,6 +256,7 @@ def _addresses(
             reason=reason,
             lines=ref.lines,
             endpoint=config.addresses[ref.address].endpoint,
+            flatten=ref.address in config.flattened,
         )
 
 
