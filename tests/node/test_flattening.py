@@ -360,3 +360,15 @@ async def test_transfers_have_the_default_result_with_a_new_serial_but_no_revisi
     async with harness.running():
         await harness.first_checks()
         assert (await transferred())[0] == third_serial
+
+
+async def test_a_host_with_only_ipv6_is_down_for_ipv4(tmp_path):
+    harness = NodeHarness(tmp_path)
+    harness.resolver.set(CDN)
+    harness.resolver.set(CDN, "2001:db8::1", type_="AAAA")
+    await harness.put(*with_failover(), *over_ipv6())
+    async with harness.running():
+        await harness.first_checks()
+        assert harness.query(APEX) == {ORIGIN}
+        assert response(harness, "AAAA") == ("NOERROR", {"2001:db8::1"})
+        assert f"{CDN} has no A record" in object_status.address(harness.node, "cdn").because

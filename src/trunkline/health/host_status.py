@@ -28,7 +28,8 @@ def flattened_health(hosts: Sequence[Host], resolutions: Resolutions, ips: IpSta
     statuses = {host.type: _host_health(host, resolutions.of(host), ips, unchecked) for host in with_ips or hosts[:1]}
     for host in hosts:
         resolution = resolutions.of(host)
-        if host.type not in statuses and resolution.failure:  # a type without records just follows the other type
+        follows_ipv4 = host.type == "AAAA" and not resolution.failure  # many hosts have no AAAA record
+        if host.type not in statuses and not follows_ipv4:
             statuses[host.type] = _host_health(host, resolution, ips, unchecked)
     down_ips = tuple((ip, status) for ip, status in ips.items() if status.lines or not status.available)
     status = _of_both_types(statuses["A"], statuses["AAAA"]) if len(statuses) == 2 else statuses.popitem()[1]
