@@ -372,3 +372,17 @@ async def test_a_host_with_only_ipv6_is_down_for_ipv4(tmp_path):
         assert harness.query(APEX) == {ORIGIN}
         assert response(harness, "AAAA") == ("NOERROR", {"2001:db8::1"})
         assert f"{CDN} has no A record" in object_status.address(harness.node, "cdn").because
+
+
+async def test_dead_ipv4_stays_down_with_other_ip_addresses_whatever_the_state_of_ipv6(tmp_path):
+    harness = NodeHarness(tmp_path)
+    harness.resolver.set(CDN, NEAR_NODE)
+    harness.resolver.set(CDN, "2001:db8::1", type_="AAAA")
+    harness.prober.set_result(NEAR_NODE, DOWN)
+    harness.prober.set_result("2001:db8::1", UP)
+    await harness.put(*with_failover(monitors=["web"]), *over_ipv6())
+    async with harness.running():
+        await harness.first_checks()
+        harness.resolver.set(CDN, "198.51.100.9")
+        await wait_until(lambda: object_status.address(harness.node, "cdn").hosts[0].ips == ("198.51.100.9",))
+        assert harness.query(APEX) == {ORIGIN}

@@ -10,6 +10,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from math import inf
 
+from trunkline.documents.endpoint import endpoint_type
 from trunkline.health.line_verdicts import LineRules
 from trunkline.health.observation import Report, Task, predecessors
 from trunkline.health.recent import Recent
@@ -110,12 +111,12 @@ class HealthState:
         new_tasks = [task for task in expected if task.ip and task not in self._expected]
         if not new_tasks:
             return {}
-        siblings: dict[Task, list[Task]] = {}
+        siblings: dict[tuple[Task, str], list[Task]] = {}
         for task in former:
-            siblings.setdefault(replace(task, ip=""), []).append(task)
+            siblings.setdefault(_sibling_key(task), []).append(task)
         taken_over = {}
         for task in new_tasks:
-            earlier = siblings.get(replace(task, ip=""), [])
+            earlier = siblings.get(_sibling_key(task), [])
             if earlier and all(self.verdicts.get(other, UNKNOWN).state is TaskState.ALERT for other in earlier):
                 taken_over[task] = min(earlier, key=str)
         return taken_over
@@ -258,6 +259,11 @@ class HealthState:
         after = self.verdict_at(task, now)
         self.verdicts[task] = after
         return _outline(after) != _outline(before)
+
+
+def _sibling_key(task: Task) -> tuple[Task, str]:
+    """Equal for the tasks that differ only in their IP address. IPv4 and IPv6 fail separately, so their keys differ."""
+    return replace(task, ip=""), endpoint_type(task.ip) if task.ip else ""
 
 
 def _predecessors(
