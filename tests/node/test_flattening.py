@@ -386,3 +386,17 @@ async def test_dead_ipv4_stays_down_with_other_ip_addresses_whatever_the_state_o
         harness.resolver.set(CDN, "198.51.100.9")
         await wait_until(lambda: object_status.address(harness.node, "cdn").hosts[0].ips == ("198.51.100.9",))
         assert harness.query(APEX) == {ORIGIN}
+
+
+@pytest.mark.parametrize("is_missing", [True, False], ids=["nxdomain", "never resolved"])
+async def test_transfers_have_the_next_member_if_a_host_has_no_ip_addresses(tmp_path, is_missing):
+    harness = NodeHarness(tmp_path)
+    if is_missing:
+        harness.resolver.set(CDN, exists=False)
+    else:
+        harness.resolver.fail(CDN)
+    await harness.put(given.zone(APEX, secondaries=["127.0.0.1:9"]), *with_failover()[1:])
+    async with harness.running():
+        await harness.first_checks()
+        copy = await Copies(harness.node).present(APEX)
+        assert any(record.endswith(bytes([192, 0, 2, 10])) for record in copy.records)

@@ -7,7 +7,7 @@ equals the first location by name decides. The result depends only on the lookup
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
 from trunkline.documents.host import Host
@@ -76,6 +76,10 @@ class Resolutions:
     def of(self, host: Host) -> Resolution:
         """The resolution of a host; PENDING if it has none yet."""
         return self.hosts.get(host, PENDING)
+
+    def only_default(self, hosts: Collection[Host]) -> Resolutions:
+        """The resolutions of these hosts, with only the result for the line `default`."""
+        return Resolutions({host: replace(self.of(host), results=self.of(host).results[-1:]) for host in hosts})
 
     def changed_since(self, before: Resolutions) -> set[Host]:
         """The hosts that have another resolution than `before`."""

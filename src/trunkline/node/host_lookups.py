@@ -249,10 +249,14 @@ def _is_incomplete(host: Host, resolution: Resolution, lookups: Iterable[Lookup]
     return has_failure or any(why_without_ips(host, result) for _, result in resolution.results)
 
 
-def _transferred(resolution: Resolution) -> tuple[tuple[str, ...], int] | None:
-    """The IP addresses and the TTL that zone transfers have."""
+def _transferred(resolution: Resolution) -> tuple[object, ...]:
+    """What zone transfers depend on: the IP addresses and their TTL, or else why there are none."""
     result = resolution.on((DEFAULT,))
-    return (result.ips, result.ttl) if result and result.exists and result.ips else None
+    if result is None:
+        return ("failed",) if resolution.failure else ("pending",)
+    if not result.exists:
+        return ("missing",)
+    return (result.ips, result.ttl) if result.ips else ("empty",)
 
 
 def _subnets_of(usage: Mapping[Host, HostUsage], compiler: Compiler) -> dict[str, str]:

@@ -1,6 +1,6 @@
 """The copy of a zone for other name servers, which know neither lines nor health.
 
-For an access domain it has the answer of clients on the line `default` while all addresses are up. So it depends on
+For an access domain it has the answer of clients on the line `default` while all checks succeed. So it depends on
 documents only, and the same serial always means the same records. Only the IP addresses of flattened hosts are not in
 the documents: the serial has an offset that grows when they change.
 """
@@ -105,7 +105,7 @@ def _access_domain_records(zone: Zone, config: Config, resolutions: Resolutions)
     domains = [domain for domain in config.access_domains.values() if domain.enabled and _is_in(domain, zone, config)]
     domains.sort(key=lambda domain: domain.key, reverse=True)
     stateless = _without_state(config)
-    availability = _all_up(domains, stateless)
+    availability = _all_up(domains, stateless, resolutions)
     by_settings: dict[SharedSettings, RecordSet | None] = {}
     aliases = []
     for domain in domains:
@@ -133,11 +133,14 @@ def _without_state(config: Config) -> Config:
     return config.changed([], state, config.revision) if state else config
 
 
-def _all_up(domains: Iterable[AccessDomain], config: Config) -> Availability:
-    """The status of the pools and addresses of these access domains, without any health check."""
+def _all_up(domains: Iterable[AccessDomain], config: Config, resolutions: Resolutions) -> Availability:
+    """The status of the pools and addresses of these access domains, without any health check. A flattened address is
+    down if its host has no IP addresses for the line `default`."""
     pools = {ref.pool: config.pools[ref.pool] for domain in domains for ref in domain.pools}
     names = {ref.address for pool in pools.values() for ref in pool.addresses}
-    addresses = {name: address_status(config.addresses[name], config, {}) for name in names}
+    hosts = {host for name in names if name in config.flattened for host in config.hosts_of(config.flattened[name])}
+    for_default = resolutions.only_default(hosts)
+    addresses = {name: address_status(config.addresses[name], config, {}, for_default) for name in names}
     return Availability(addresses, {name: pool_status(pool, config, addresses) for name, pool in pools.items()})
 
 
