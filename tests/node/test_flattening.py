@@ -400,3 +400,19 @@ async def test_transfers_have_the_next_member_if_a_host_has_no_ip_addresses(tmp_
         await harness.first_checks()
         copy = await Copies(harness.node).present(APEX)
         assert any(record.endswith(bytes([192, 0, 2, 10])) for record in copy.records)
+
+
+async def test_the_brake_keeps_the_last_ip_addresses_if_a_host_loses_its_a_records(tmp_path):
+    harness = NodeHarness(tmp_path)
+    harness.resolver.set(CDN, NEAR_NODE)
+    await harness.put(*with_failover(Settings(brake=Brake(per_cent=1))))
+    async with harness.running():
+        await harness.first_checks()
+        harness.resolver.set(CDN)
+        await wait_until(lambda: harness.node.publisher.held)
+        assert harness.query(APEX) == {NEAR_NODE}
+    harness = harness.restarted()
+    harness.resolver.set(CDN)
+    async with harness.running():
+        await harness.first_checks()
+        assert harness.query(APEX) == {NEAR_NODE}

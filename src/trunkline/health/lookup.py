@@ -36,6 +36,8 @@ class Lookup:
     """The time of the last result; 0 if there never was one."""
     attempted: float = 0.0
     """The time of the latest attempt."""
+    former_ips: tuple[str, ...] = ()
+    """If the host exists but has no A record: the IP addresses of the last lookup that had any."""
 
     @property
     def has_result(self) -> bool:
@@ -48,9 +50,12 @@ class Lookup:
             return self
         if self.failure and self.resolved < earlier.resolved:
             return replace(earlier, failure=self.failure, attempted=self.attempted)
-        if not self.exists and not self.ips:
-            return replace(self, ips=earlier.ips)
-        return self
+        if self.ips:
+            return self
+        last_ips = earlier.ips or earlier.former_ips
+        if not self.exists:
+            return replace(self, ips=last_ips)
+        return replace(self, former_ips=last_ips) if self.host.type == "A" else self
 
     def as_failure(self, failure: Reason) -> Lookup:
         """This attempt without its result, which cannot be used."""

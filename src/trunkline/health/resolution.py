@@ -33,6 +33,7 @@ class HostResult(NamedTuple):
     by_subnet: bool = False
     denied: tuple[str, ...] = ()
     failure: Reason | None = None
+    former_ips: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -169,4 +170,5 @@ def _result_of(lookup: Lookup) -> HostResult:
         by_subnet=bool(lookup.line),
         denied=lookup.denied,
         failure=lookup.failure,
+        former_ips=lookup.former_ips,
     )

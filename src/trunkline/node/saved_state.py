@@ -77,6 +77,7 @@ def _host_row(news: HostNews) -> Row:
 def _read_lookup(row: Mapping[str, Any]) -> Lookup:
     fields = {name: row[name] for name in Lookup.__slots__ if name in row}
     fields.update(host=Host(*row["host"]), ips=tuple(row["ips"]), denied=tuple(row["denied"]))
+    fields.update(former_ips=tuple(row.get("former_ips", ())))
     fields.update(failure=read_reason(row["failure"], "") if row["failure"] else None)
     return Lookup(**fields)
 

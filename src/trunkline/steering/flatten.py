@@ -94,9 +94,11 @@ def answered_ips(
     if status is None:
         return result.ips if result.exists else ()
     down = {ip for ip, ip_status in status.down_ips if not ip_status.on(client_lines).available}
-    # If the brake or an operator keeps the address up after NXDOMAIN, its last IP addresses stay too.
-    own_ips = result.ips if result.exists or status.on(client_lines).available else ()
-    if result.exists and not own_ips and status.on(client_lines).available:
+    is_up = status.on(client_lines).available
+    own_ips = result.ips if result.exists else ()
+    if is_up:  # if the brake or an operator keeps the address up without records, its last IP addresses stay too
+        own_ips = result.ips or result.former_ips
+    if result.exists and not own_ips and is_up:
         return ()  # there is no record of this type for the line
     others = [other.ips for _, other in reversed(resolution.results) if other.exists]
     for candidates in (own_ips, *others):
