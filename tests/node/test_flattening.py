@@ -416,3 +416,27 @@ async def test_the_brake_keeps_the_last_ip_addresses_if_a_host_loses_its_a_recor
     async with harness.running():
         await harness.first_checks()
         assert harness.query(APEX) == {NEAR_NODE}
+
+
+async def test_an_address_that_is_held_over_a_restart_stays_down_for_its_dead_type(tmp_path):
+    harness = NodeHarness(tmp_path)
+    await harness.put(*with_failover(monitors=["web"]), *over_ipv6())
+
+    def prepare(ipv4_result):
+        harness.resolver.set(CDN, NEAR_NODE)
+        harness.resolver.set(CDN, "2001:db8::1", type_="AAAA")
+        harness.prober.set_result(NEAR_NODE, ipv4_result)
+        harness.prober.set_result("2001:db8::1", DOWN)
+
+    prepare(UP)
+    async with harness.running():
+        await harness.first_checks()
+        await harness.put(Settings(brake=Brake(per_cent=1)))
+        prepare(DOWN)
+        await wait_until(lambda: harness.node.publisher.held)
+    harness = harness.restarted()
+    prepare(DOWN)
+    async with harness.running():
+        await harness.first_checks()
+        assert harness.query(APEX) == {NEAR_NODE}
+        assert response(harness, "AAAA") == ("NOERROR", {"2001:db8::10"})

@@ -165,13 +165,19 @@ def status_json(status: Status) -> dict[str, Any]:
     }
     if status.lines:
         body["lines"] = {line: status_json(on_line) for line, on_line in status.lines}
+    if status.down_ips:
+        body["down_ips"] = {ip: status_json(of_ip) for ip, of_ip in status.down_ips}
+    if status.types:
+        body["types"] = {type_: status_json(of_type) for type_, of_type in status.types}
     return body
 
 
 def read_status(row: Mapping[str, Any]) -> Status:
     """The status that was saved or logged."""
     lines = tuple((line, read_status(on_line)) for line, on_line in row.get("lines", {}).items())
-    return Status(Health(row["health"]), bool(row["available"]), _reason(row), lines)
+    down_ips = tuple((ip, read_status(of_ip)) for ip, of_ip in row.get("down_ips", {}).items())
+    types = tuple((type_, read_status(of_type)) for type_, of_type in row.get("types", {}).items())
+    return Status(Health(row["health"]), bool(row["available"]), _reason(row), lines, down_ips, types)
 
 
 def _reason(row: Mapping[str, Any]) -> Reason:
