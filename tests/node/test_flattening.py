@@ -1,5 +1,6 @@
 """A node that flattens host names: what it answers, reports, explains and keeps."""
 
+import asyncio
 import time
 
 import dns.message
@@ -22,6 +23,7 @@ from trunkline.node import host_lookups
 from trunkline.node.loops.host_problems import HostProblems
 from trunkline.probes import lookup_scheduler
 from trunkline.probes.agent_protocol import decode_assignments
+from trunkline.probes.host_query import HostResponse, Question
 from trunkline.store.document_codec import edit_of
 
 pytestmark = pytest.mark.anyio
@@ -440,3 +442,20 @@ async def test_an_address_that_is_held_over_a_restart_stays_down_for_its_dead_ty
         await harness.first_checks()
         assert harness.query(APEX) == {NEAR_NODE}
         assert response(harness, "AAAA") == ("NOERROR", {"2001:db8::10"})
+
+
+async def test_a_long_ttl_stays_the_same_while_the_resolver_counts_down():
+    """Otherwise a zone with secondary servers would get a new serial with each lookup."""
+    remaining_ttls = [3600, 3300, 2999, 2700, 2400, 2100, 600, 600, 600]
+    responses = iter(remaining_ttls)
+    lookups = []
+
+    async def resolve(question):
+        return HostResponse((NEAR_NODE,), next(responses, 600))
+
+    scheduler = lookup_scheduler.LookupScheduler(resolve, "here", lookups.append)
+    scheduler.assign(Host(CDN, "A"), [Question(Host(CDN, "A"))])
+    running = asyncio.create_task(scheduler.run())
+    await wait_until(lambda: len(lookups) >= len(remaining_ttls))
+    running.cancel()
+    assert [lookup.ttl for lookup in lookups[: len(remaining_ttls)]] == [3600] * 8 + [600]

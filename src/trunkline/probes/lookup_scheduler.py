@@ -34,6 +34,9 @@ SLOW_LOOKUP = 0.5
 REMEMBERED_TTLS = 3
 """A resolver returns what remains of a TTL. The highest of so many lookups counts as the whole TTL."""
 
+TTL_TOLERANCE = 10
+"""Seconds by which a remaining TTL may differ from the expected one, because lookups wait and resolvers round."""
+
 Resolve = Callable[[Question], Awaitable[HostResponse]]
 
 
@@ -50,6 +53,8 @@ class _Job:
     timer: asyncio.TimerHandle | None = None
     ttls: deque[int] = field(default_factory=lambda: deque(maxlen=REMEMBERED_TTLS))
     period: float = RETRY_DELAY
+    remaining_ttl: int = 0
+    """The TTL in the last response."""
     is_removed: bool = False
 
 
@@ -130,7 +135,9 @@ class LookupScheduler:
         return Lookup(host, self._location, line, failure=failure, attempted=time.time())
 
     def _lookup_of(self, job: _Job, response: HostResponse) -> Lookup:
-        job.ttls.append(response.ttl)
+        if not _is_counted_down(job.remaining_ttl, response.ttl):
+            job.ttls.append(response.ttl)
+        job.remaining_ttl = response.ttl
         job.period = period_after(response, job.ttls)
         whole_ttl = max(1, *job.ttls)
         now = time.time()
@@ -146,6 +153,11 @@ class LookupScheduler:
             resolved=now,
             attempted=now,
         )
+
+
+def _is_counted_down(earlier_ttl: int, ttl: int) -> bool:
+    """Whether a response is the same entry of the resolver's cache as the earlier one, which outlasted MAX_PERIOD."""
+    return earlier_ttl > MAX_PERIOD and abs(earlier_ttl - MAX_PERIOD - ttl) <= TTL_TOLERANCE
 
 
 def period_after(response: HostResponse, recent_ttls: Collection[int]) -> float:
