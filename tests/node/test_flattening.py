@@ -459,3 +459,22 @@ async def test_a_long_ttl_stays_the_same_while_the_resolver_counts_down():
     await wait_until(lambda: len(lookups) >= len(remaining_ttls))
     running.cancel()
     assert [lookup.ttl for lookup in lookups[: len(remaining_ttls)]] == [3600] * 8 + [600]
+
+
+async def test_active_members_and_last_good_addresses_are_remembered_for_their_ip_version(tmp_path):
+    ipv6 = [
+        given.address("origin6", "2001:db8::10"),
+        given.pool("Shop6", ["cdn", "origin6"], type="IPv6", policy="sequence", sequence_mode="non_preemptive"),
+        given.domain(APEX, ["Shop6"], type="AAAA", all_down="last_good"),
+    ]
+    harness = NodeHarness(tmp_path)
+    harness.resolver.set(CDN, NEAR_NODE)
+    harness.resolver.set(CDN, "2001:db8::1", type_="AAAA")
+    harness.prober.set_result(NEAR_NODE, UP)
+    harness.prober.set_result("2001:db8::1", DOWN)
+    await harness.put(*with_failover(monitors=["web"]), *ipv6)
+    async with harness.running():
+        await harness.first_checks()
+        last_good = await wait_until(lambda: harness.node.config.last_good)
+        assert last_good[f"{APEX}/AAAA"].addresses == ("origin6",)
+        assert harness.node.config.active_members["pool Shop6"].member == "origin6"

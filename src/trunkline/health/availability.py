@@ -57,6 +57,10 @@ class Availability:
         """The availability in answers of this record type. It differs only for flattened addresses."""
         return replace(self, addresses=_StatusView(self.addresses, lambda status: status.of_type(record_type)))
 
+    def in_pool(self, pool: Pool) -> Availability:
+        """The availability for the record type of a pool."""
+        return self.of_type(TYPE_OF_POOL[pool.type]) if pool.type in TYPE_OF_POOL else self
+
     def seen_from(self, lines: Sequence[str]) -> Availability:
         """The availability for a client on these lines, the most specific first."""
         return self._view(lambda status: status.on(lines))

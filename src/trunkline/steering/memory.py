@@ -25,8 +25,9 @@ def documents_to_store(
 
     With `tidy`, unused objects are deleted, whichever access domain they belong to. This is only needed after a change
     of the configuration.
+
+    A member counts if it is available on any line: a fault on one line must not move the clients on others.
     """
-    availability = availability.anywhere  # a fault on one line must not move the clients on others
     existing = (config.access_domains[key] for key in keys if key in config.access_domains)
     domains = [domain for domain in existing if domain.enabled]
     wanted: dict[Key, Document] = {}
@@ -52,10 +53,15 @@ def _lists(
     used_pools = dict.fromkeys(ref.pool for settings in distinct_settings for ref in settings.pools)
     for domain in domains:
         if is_non_preemptive(domain):
-            yield domain, pool_members(domain, config, availability.pools)
+            yield domain, pool_members(domain, config, availability.anywhere.pools)
     for pool in (config.pools[name] for name in used_pools):
         if pool.enabled and is_non_preemptive(pool):
-            yield pool, address_members(pool, config, availability.addresses)
+            yield pool, _addresses_of(pool, config, availability)
+
+
+def _addresses_of(pool: Pool, config: Config, availability: Availability) -> list[Member]:
+    """The members of a pool, with their status for the pool's IP version."""
+    return address_members(pool, config, availability.in_pool(pool).anywhere.addresses)
 
 
 def _next_active(owner: Owner, members: Iterable[Member], config: Config) -> ActiveMember | None:
@@ -70,10 +76,10 @@ def _next_active(owner: Owner, members: Iterable[Member], config: Config) -> Act
 
 def _available_addresses(domain: AccessDomain, config: Config, availability: Availability) -> tuple[str, ...]:
     """The names of all available addresses in the enabled pools of an access domain; empty if no pool is available."""
-    pools = pool_members(domain, config, availability.pools)
+    pools = pool_members(domain, config, availability.anywhere.pools)
     if not any(pool.available for pool in pools):
         return ()
-    lists = (address_members(config.pools[pool.name], config, availability.addresses) for pool in pools)
+    lists = (_addresses_of(config.pools[pool.name], config, availability) for pool in pools)
     return tuple(sorted({member.name for members in lists for member in members if member.available}))
 
 
