@@ -1,5 +1,6 @@
 """The policy fastest: from measured times to the stored ranking, and from that to the answer."""
 
+from dataclasses import replace
 from math import inf
 
 import pytest
@@ -169,3 +170,19 @@ def test_the_ranking_follows_a_rename_and_goes_with_the_policy():
     network.config = network.config.changed([given.pool("Q", "adc")], (), 6)
     network.look()
     assert not network.config.rankings
+
+
+def test_a_flattened_address_that_is_down_only_for_ipv6_is_not_active_in_an_ipv6_pool():
+    config = given.config(
+        given.address("cdn", "shop.cdn.example.net", flatten=True),
+        given.address("origin", "2001:db8::10"),
+        given.pool("P", ["cdn", "origin"], type="IPv6", policy="fastest"),
+        given.domain(pools=["P"], type="AAAA"),
+    )
+    all_up = given.availability(config, "")
+    up = all_up.addresses["cdn"]
+    only_ipv4 = replace(up, types=(("A", up), ("AAAA", replace(up, available=False))))
+    seconds = {"cdn": {"m": 0.01}, "origin": {"m": 0.09}}
+    ranker = Ranker(config, all_up.with_statuses(config, {"cdn": only_ipv4}), seconds.__getitem__, now=0.0)
+    (ranking,), _ = ranker.documents_to_store(ranked_lists(config))
+    assert [order.active for order in ranking.orders] == ["origin"]

@@ -240,10 +240,12 @@ class Ranker:
         return self.now - since >= MIN_GAIN_DURATION
 
     def _members(self, owner: Owner, line: str) -> list[Member]:
-        availability = self._on_line(line)
-        if isinstance(owner, Pool):
+        if not isinstance(owner, Pool):
+            return pool_members(owner, self.config, self._on_line(line).pools)
+        if self.config.flattened:  # such an address can be down for one IP version only
+            availability = self.availability.in_pool(owner).seen_from(chain(line))
             return address_members(owner, self.config, availability.addresses)
-        return pool_members(owner, self.config, availability.pools)
+        return address_members(owner, self.config, self._on_line(line).addresses)
 
     def _addresses_of(self, kind: str, name: str, line: str) -> list[str]:
         """The addresses that clients on the line get from an available member."""
