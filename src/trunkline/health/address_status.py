@@ -28,8 +28,8 @@ _NOT_CHECKED = Status(Health.OK, True, UNKNOWN.reason)
 
 
 def tasks_of(address: Address, config: Config, resolutions: Resolutions = NOTHING_RESOLVED) -> tuple[Task, ...]:
-    """The health tasks of an address: one for each of its monitors and ports, and for each IP address of its host if it
-    is flattened."""
+    """The health tasks of an address: one for each monitor and port that the address lists. A flattened address has
+    these tasks for each IP address of its host."""
     if not address.monitors:
         return ()
     if address.flatten:
@@ -43,7 +43,8 @@ def tasks_of(address: Address, config: Config, resolutions: Resolutions = NOTHIN
 def _tasks_by_ip(address: Address, config: Config, resolutions: Resolutions) -> dict[str, list[Task]]:
     """The tasks that decide about each IP address of a flattened address.
 
-    A monitor for one IP version skips the other. A monitor that checks another endpoint decides about all of them.
+    A monitor that is limited to one IP version skips the IP addresses of the other version. If a monitor reference has
+    its own endpoint, the single task for that endpoint decides about all IP addresses.
     """
     tasks: dict[str, list[Task]] = {}
     for ref in address.monitors:
@@ -52,7 +53,8 @@ def _tasks_by_ip(address: Address, config: Config, resolutions: Resolutions) -> 
         for host in config.hosts_of(address):
             if ref.endpoint or monitor.ip_version is None or TYPE_OF_POOL[monitor.ip_version] == host.type:
                 for ip in resolutions.of(host).ips:
-                    tasks.setdefault(ip, []).append(Task(address.name, ref.monitor, port, "" if ref.endpoint else ip))
+                    checked_ip = "" if ref.endpoint else ip
+                    tasks.setdefault(ip, []).append(Task(address.name, ref.monitor, port, checked_ip))
     return tasks
 
 
@@ -88,16 +90,16 @@ def address_status(
     """The status of an address. If lines differ, it includes the status for each line."""
     if address.flatten:
         by_ip = _tasks_by_ip(address, config, resolutions)
-        ips = {ip: _checked_status(address, tasks, verdicts) for ip, tasks in by_ip.items()}
-        unchecked = _NOT_CHECKED if address.monitors else UNMONITORED_ADDRESS
-        checked = flattened_health(config.hosts_of(address), resolutions, ips, unchecked)
+        status_by_ip = {ip: _checked_status(address, tasks, verdicts) for ip, tasks in by_ip.items()}
+        unchecked_status = _NOT_CHECKED if address.monitors else UNMONITORED_ADDRESS
+        checked_status = flattened_health(config.hosts_of(address), resolutions, status_by_ip, unchecked_status)
     elif address.monitors:
-        checked = _checked_status(address, tasks_of(address, config), verdicts)
+        checked_status = _checked_status(address, tasks_of(address, config), verdicts)
     else:
-        checked = UNMONITORED_ADDRESS
+        checked_status = UNMONITORED_ADDRESS
     if address.enabled and address.mode == "auto" and address.name not in config.overrides:
-        return checked
-    return _as_set_by_operator(address, config, checked)
+        return checked_status
+    return _as_set_by_operator(address, config, checked_status)
 
 
 def _checked_status(address: Address, tasks: Sequence[Task], verdicts: Verdicts) -> Status:
@@ -105,20 +107,21 @@ def _checked_status(address: Address, tasks: Sequence[Task], verdicts: Verdicts)
     task_verdicts = [(task, verdicts.get(task, UNKNOWN)) for task in tasks]
     health, reason = _health(address, task_verdicts)
     status = Status(health, health is not Health.EXCEPTIONAL, reason)
-    differing = [verdict.lines for _, verdict in task_verdicts if verdict.lines]
-    if not differing:
+    verdicts_by_line = [verdict.lines for _, verdict in task_verdicts if verdict.lines]
+    if not verdicts_by_line:
         return status
 
     def status_on(lines: Sequence[str]) -> Status:
         health, reason = _health(address, [(task, verdict.on(lines)) for task, verdict in task_verdicts])
         return Status(health, health is not Health.EXCEPTIONAL, reason)
 
-    split = split_status(differing, status_on)
+    split = split_status(verdicts_by_line, status_on)
     return split if split.lines else status
 
 
 def _as_set_by_operator(address: Address, config: Config, checked: Status) -> Status:
-    """The status of an address whose use does not follow its health. It keeps the health for each line."""
+    """The status of an address that is disabled, overridden or in manual mode. The operator decides whether it is
+    available; its health, on each line, still comes from the `checked` status."""
     status = _operator_status(address, config, checked.health, checked.reason, is_failing=bool(checked.lines))
     by_line = [(line, _as_set_by_operator(address, config, on_line)) for line, on_line in checked.lines]
     return replace(status, lines=tuple(by_line))

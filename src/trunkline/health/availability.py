@@ -33,8 +33,8 @@ HEALTHY_POOL = Status(Health.OK, True, ALL_ADDRESSES_AVAILABLE)
 
 @dataclass(frozen=True)
 class Availability:
-    """The status of every address and every pool, by name, and the resolutions of flattened hosts that they follow
-    from."""
+    """The status of every address and every pool, by name. `resolutions` has the IP addresses of flattened hosts from
+    which these statuses were determined."""
 
     addresses: Mapping[str, Status] = field(default_factory=dict)
     pools: Mapping[str, Status] = field(default_factory=dict)
@@ -132,10 +132,10 @@ def pool_status(pool: Pool, config: Config, addresses: Mapping[str, Status]) -> 
     record_type = TYPE_OF_POOL.get(pool.type, "CNAME")
     statuses = {ref.address: addresses[ref.address].of_type(record_type) for ref in pool.addresses}
     status = _pool_status(pool, config, statuses)
-    differing = [address.lines for address in statuses.values() if address.is_split]
-    if not (differing and pool.enabled):
+    statuses_by_line = [address.lines for address in statuses.values() if address.is_split]
+    if not (statuses_by_line and pool.enabled):
         return status
-    split = split_status(differing, lambda lines: _pool_status(pool, config, _on_lines(lines, statuses)))
+    split = split_status(statuses_by_line, lambda lines: _pool_status(pool, config, _on_lines(lines, statuses)))
     if split.lines:
         return split
     if status.health is Health.OK:
@@ -170,37 +170,37 @@ def _some_lines_down(addresses: Mapping[str, Status]) -> Reason:
 
 def _pool_status(pool: Pool, config: Config, addresses: Mapping[str, Status]) -> Status:
     """Disabled addresses do not count; a pool without enabled addresses is never available."""
-    counted = [ref.address for ref in pool.addresses if config.addresses[ref.address].enabled]
-    up = {name for name in counted if addresses[name].available}
-    health, reason = _judge_pool(pool, counted, up, addresses)
+    enabled = [ref.address for ref in pool.addresses if config.addresses[ref.address].enabled]
+    up = {name for name in enabled if addresses[name].available}
+    health, reason = _judge_pool(pool, enabled, up, addresses)
     if not pool.enabled:
         return Status(health, False, DISABLED)
     return Status(health, health is not Health.EXCEPTIONAL, reason)
 
 
-def _judge_pool(pool: Pool, counted: list[str], up: set[str], addresses: Mapping[str, Status]) -> tuple[Health, Reason]:
-    if not counted:
+def _judge_pool(pool: Pool, enabled: list[str], up: set[str], addresses: Mapping[str, Status]) -> tuple[Health, Reason]:
+    if not enabled:
         return Health.EXCEPTIONAL, NO_ENABLED_ADDRESS
-    if len(up) == len(counted):
+    if len(up) == len(enabled):
         return Health.OK, ALL_ADDRESSES_AVAILABLE
-    if len(counted) == 1:
-        return Health.EXCEPTIONAL, addresses[counted[0]].reason
-    cause = down_reason("address", [(name, addresses[name].reason) for name in counted if name not in up])
-    if pool.judgement.met(len(up), len(counted)):
-        return Health.OK_ALERT, Reason("some_addresses_available", up=len(up), count=len(counted), cause=cause)
+    if len(enabled) == 1:
+        return Health.EXCEPTIONAL, addresses[enabled[0]].reason
+    cause = down_reason("address", [(name, addresses[name].reason) for name in enabled if name not in up])
+    if pool.judgement.met(len(up), len(enabled)):
+        return Health.OK_ALERT, Reason("some_addresses_available", up=len(up), count=len(enabled), cause=cause)
     if not up:
         return Health.EXCEPTIONAL, cause
-    reason = Reason("judgement_not_met", up=len(up), count=len(counted), judgement=str(pool.judgement), cause=cause)
+    reason = Reason("judgement_not_met", up=len(up), count=len(enabled), judgement=str(pool.judgement), cause=cause)
     return Health.EXCEPTIONAL, reason
 
 
 def domain_status(domain: SteeringSettings, config: Config, pools: Mapping[str, Status]) -> Status:
     """The status of an access domain. If no pool is available, the fallback answers."""
     up = {ref.pool for ref in domain.pools if pools[ref.pool].anywhere.available}
-    split = [ref.pool for ref in domain.pools if pools[ref.pool].lines]
+    split_pools = [ref.pool for ref in domain.pools if pools[ref.pool].lines]
     if not up:
         health = Health.EXCEPTIONAL
-    elif split or len(up) < len(domain.pools):
+    elif split_pools or len(up) < len(domain.pools):
         health = Health.OK_ALERT
     else:
         health = Health.OK
@@ -214,13 +214,13 @@ def domain_status(domain: SteeringSettings, config: Config, pools: Mapping[str, 
         return Status(health, False, Reason("fallback_active"))
     down = tuple(ref.pool for ref in domain.pools if ref.pool not in up)
     reasons = [Reason("some_pools_down", pools=down)] if down else []
-    reasons += (Reason("pool_down_for", pool=name, lines=pools[name].down_lines) for name in split)
+    reasons += (Reason("pool_down_for", pool=name, lines=pools[name].down_lines) for name in split_pools)
     return Status(health, True, several(reasons) if reasons else Reason("all_pools_available"))
 
 
 class DomainStatuses(Mapping[str, Status]):
     """The status of each access domain, by key. A status is determined when it is read, once for all access domains
-    that have the same settings. `exceptions` has statuses that replace the determined ones, by key."""
+    that have the same settings. For the keys in `exceptions`, the status in that mapping is returned instead."""
 
     def __init__(
         self, config: Config, pools: Mapping[str, Status], exceptions: Mapping[str, Status] | None = None

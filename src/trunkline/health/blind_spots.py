@@ -22,7 +22,7 @@ as likely the cause."""
 
 @dataclass(frozen=True, slots=True)
 class Unchecked:
-    """A task that the location `place` should run but does not, and that no other location runs for `line`.
+    """A task that the location `place` should run but does not. No other location runs it for the clients on `line`.
 
     `report` is the location's last report, if it has sent any.
     """
@@ -35,18 +35,16 @@ class Unchecked:
 
 @dataclass
 class BlindSpots:
-    """Where failover has stopped working.
-
-    unchecked  the tasks of addresses in use that no location runs, for all clients or for a line
-    silent     the locations whose reports have all expired
-    skipped    each location with a monitor for which it has no current report at all, although it should run it
-    cut_off    the locations that reach no address, each with its failing tasks that succeed at other locations
-    """
+    """Where failover has stopped working."""
 
     unchecked: list[Unchecked] = field(default_factory=list)
+    """The tasks that no location runs, for all clients or for one line. Only addresses in use count."""
     silent: set[str] = field(default_factory=set)
+    """The locations whose reports have all expired."""
     skipped: set[tuple[str, str]] = field(default_factory=set)
+    """Pairs of a location and a monitor: the location should run the monitor, but has no current report for it."""
     cut_off: dict[str, set[Task]] = field(default_factory=dict)
+    """The locations that reach no address. Each has the tasks that fail at this location but succeed at others."""
 
 
 def find_blind_spots(
@@ -62,7 +60,8 @@ def find_blind_spots(
         last_reports = [report for report in tuple(by_location.values()) if report.place in rules.places]
         spots.silent.update(report.place for report in last_reports)
         reported_monitors.update((report.place, task.monitor) for report in last_reports if report.expires > now)
-        checking = {report.place: report.state for report in last_reports if report.expires > now and not report.unable}
+        current_reports = (report for report in last_reports if report.expires > now)
+        checking = {report.place: report.state for report in current_reports if not report.unable}
         if TaskState.OK in checking.values():
             _note_results(task, checking, reaching, unreached)
         if len(checking) < len(rules.places):
@@ -83,7 +82,8 @@ def find_blind_spots(
 def _note_results(
     task: Task, results: Mapping[str, TaskState], reaching: set[str], unreached: dict[str, set[Task]]
 ) -> None:
-    """For a task that succeeds somewhere: adds each location to `reaching`, or the task to its `unreached` tasks."""
+    """Records the results of a task that succeeds at one location at least. Locations where it succeeds are added to
+    `reaching`. For each location where it fails, the task is added to `unreached`."""
     for location, state in results.items():
         if state is TaskState.OK:
             reaching.add(location)
@@ -94,8 +94,8 @@ def _note_results(
 def _lines_without_checks(
     rules: ExpectedTask, checking: Mapping[str, TaskState]
 ) -> Iterator[tuple[str, frozenset[str]]]:
-    """Each line that no location checks for, with its locations. Provinces and regions do not count, because wider
-    lines decide for them."""
+    """The lines on which no location runs the task, each with the locations that should run it. Provinces and regions
+    are left out, because the verdict of a wider line applies to their clients."""
     if not checking:
         yield DEFAULT, rules.places
         return

@@ -40,7 +40,8 @@ def category_of(line: str) -> Category:
 
 
 def main_lines(lines: Sequence[str]) -> tuple[str, ...]:
-    """The lines to name in a summary. Regions and `default` are left out if there are others, which take precedence."""
+    """The lines to name in a summary. Regions and `default` are named only if no more specific line, such as a carrier,
+    is among `lines`."""
     first_category = min(map(category_of, lines), default=Category.ISP)
     last_named_category = max(first_category, Category.ISP)
     return tuple(line for line in lines if category_of(line) <= last_named_category)
@@ -68,12 +69,14 @@ def for_all_clients(
     key: Callable[[T], object],
     within: tuple[str, ...] = (),
 ) -> ByLine[T]:
-    """Computes a value from several `parts` that differ by line. Returns it for each line on which the `key` of the
-    value differs, with `default` last.
+    """Computes a value from several `parts` that differ by line, such as the status of a pool from the statuses of its
+    addresses. Returns the value for each line on which it differs, with `default` last.
 
-    `value_on` computes the value for a client on the given lines. A part without a value for the client's carrier may
-    have one for its region. So each line is also combined with lines of later categories, by recursion: `within` has
-    the lines that are already in the combination.
+    `value_on` computes the value for a client on the given lines. Two values count as equal if `key` gives the same
+    result for both.
+
+    A part without a value for the client's carrier may have a value for the client's region. So each line is also
+    combined with lines of later categories, by recursion: `within` has the lines that are already in the combination.
     """
     default_value = value_on(chain(*within))
     only_default = ((DEFAULT, default_value),)
@@ -102,7 +105,8 @@ def _without_default(lines: tuple[str, ...]) -> tuple[str, ...]:
 
 
 def _is_decided(part: ByLine[object], lines: Collection[str]) -> bool:
-    """Whether all clients on these lines have the same value, whatever lines of later categories they are on."""
+    """Whether `part` has the same value for all clients on these lines, so that their other lines, such as their
+    regions, make no difference."""
     codes = [code for code, _ in part if lines_in(code)[0] in lines]
     return bool(codes) and all(code in lines for code in codes)
 

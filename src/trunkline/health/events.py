@@ -40,21 +40,19 @@ class _Rank(IntEnum):
 
 @dataclass(frozen=True, slots=True)
 class StatusRecord:
-    """The status of an address or a pool since `at`, in seconds since the epoch. Comparisons ignore `at`.
-
-    held     the brake holds this address, so answers use an earlier status
-    planned  see `in_maintenance`
-    lines    see `Status`; comparisons ignore this field too
-    """
+    """The status of an address or a pool since `at`, in seconds since the epoch. Comparisons ignore `at`."""
 
     health: Health
     available: bool
     enabled: bool
     reason: Reason
     held: bool = False
+    """Whether the brake holds this address, so that answers use an earlier status."""
     at: float = field(default=0.0, compare=False)
     planned: bool = False
+    """Whether the status is due to maintenance; see `in_maintenance`."""
     lines: ByLine[Status] = field(default=(), compare=False)
+    """The status for each line, as in `Status`. Comparisons ignore this field too."""
 
     @property
     def status(self) -> Status:
@@ -63,7 +61,7 @@ class StatusRecord:
 
     @property
     def down_lines(self) -> tuple[str, ...]:
-        """The lines for which it is down, if it is up for others."""
+        """The lines for which the address or pool is down, if it is up for other lines."""
         return self.status.down_lines
 
     @property
@@ -74,18 +72,16 @@ class StatusRecord:
 
 @dataclass(frozen=True, slots=True)
 class StatusChange:
-    """A change that can cause an alert, with the new status.
-
-    is_stable  this is the last change of a subject that was flapping
-    recovery   the change that has already ended a repeated, short failure
-    """
+    """A change that can cause an alert, with the new status."""
 
     event: Event
     subject: SubjectKey
     status: StatusRecord
     before: StatusRecord | None = None
     is_stable: bool = False
+    """Whether the subject was flapping, and has stopped after this change."""
     recovery: StatusChange | None = None
+    """For a short failure that keeps recurring and is already over: the change that ended it."""
 
     @property
     def is_planned(self) -> bool:
@@ -113,14 +109,12 @@ class Impact:
 
 @dataclass(frozen=True, slots=True)
 class Users:
-    """The access domains that use an address or a pool.
-
-    settings  their distinct settings, each with the number of access domains
-    first     the first keys of the enabled access domains
-    """
+    """The access domains that use an address or a pool."""
 
     settings: Mapping[SharedSettings, int]
+    """The distinct settings of these access domains, each with the number of access domains that have them."""
     first: Sequence[str]
+    """The keys of the enabled access domains in sorted order, at most MAX_LISTED_NAMES of them."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -222,15 +216,15 @@ def in_maintenance(kind: Subject, key: str, config: Config, availability: Availa
 def recipients(event: Event, users: Users, config: Config) -> tuple[str, ...]:
     """The names of the contact groups that receive an alert.
 
-    An access domain can have its own groups. The groups in the settings receive the alerts for all others, and for
-    addresses and pools that no access domain uses.
+    An access domain can have its own groups. The groups in the global settings receive the alerts for all other access
+    domains, and for addresses and pools that no access domain uses.
     """
-    deciding: list[SharedSettings | Settings] = [
+    deciding_settings: list[SharedSettings | Settings] = [
         settings for settings in users.settings if settings.alert_mode == "instance_config"
     ]
-    if len(deciding) < len(users.settings) or not deciding:
-        deciding.insert(0, config.settings)
-    subscribed = [settings for settings in deciding if event in settings.alert_events]
+    if len(deciding_settings) < len(users.settings) or not deciding_settings:
+        deciding_settings.insert(0, config.settings)
+    subscribed = [settings for settings in deciding_settings if event in settings.alert_events]
     return tuple(dict.fromkeys(group for settings in subscribed for group in settings.alert_groups))
 
 
@@ -240,15 +234,15 @@ def node_recipients(event: Event, config: Config) -> tuple[str, ...]:
     These are the groups in the settings, if `alert_events` has this event or all of DOMAIN_EVENTS, as it does by
     default.
     """
-    chosen = set(config.settings.alert_events)
-    wanted = event in chosen or chosen.issuperset(DOMAIN_EVENTS)
-    return tuple(dict.fromkeys(config.settings.alert_groups)) if wanted else ()
+    chosen_events = set(config.settings.alert_events)
+    is_subscribed = event in chosen_events or chosen_events.issuperset(DOMAIN_EVENTS)
+    return tuple(dict.fromkeys(config.settings.alert_groups)) if is_subscribed else ()
 
 
 def alert_message(
     change: StatusChange, config: Config, users: Users, impact: Impact, flapping: int | None = None
 ) -> AlertReasons:
-    """The text of an alert. The most important sentences come first, because short messages lose their end.
+    """The text of an alert. The most important sentences come first, because some channels truncate long messages.
 
     `flapping` is the number of seconds for which no further alert is sent.
     """
@@ -266,13 +260,13 @@ def alert_message(
         sentences.append(Reason("flapping_pause", seconds=flapping))
     if change.is_stable:
         sentences.append(Reason("stable_again"))
-    sentences += _state(change)
-    sentences += _related(kind, key, config, users)
+    sentences += _status_sentences(change)
+    sentences += _related_object_sentences(kind, key, config, users)
     return AlertReasons(title, Reason("message", sentences=tuple(sentences)))
 
 
 def _flapping_title(change: StatusChange) -> Reason:
-    """The title names the lines that the subject has just lost, unless it is down for all."""
+    """The title names the lines for which the subject has just gone down. It names no line if all are affected."""
     _, name = change.subject
     down = change.status.down_lines
     newly_down = [line for line in down if change.before and line not in change.before.down_lines]
@@ -285,13 +279,14 @@ def _title(change: StatusChange, impact: Impact) -> Reason:
     if impact.unconfirmed_lines:
         return Reason("used_unchecked", lines=impact.unconfirmed_lines, **{kind: key})
     if lines := change.status.down_lines:
-        return Reason("fails_for" if change.event in BAD else "still_fails_for", lines=main_lines(lines), **{kind: key})
+        code = "fails_for" if change.event in BAD else "still_fails_for"
+        return Reason(code, lines=main_lines(lines), **{kind: key})
     if is_degraded(kind, change.status) and change.event in BAD:
         return Reason("address_degraded", address=key)
     return Reason(_TITLES[change.event], **{kind: key})
 
 
-def _state(change: StatusChange) -> Iterator[Reason]:
+def _status_sentences(change: StatusChange) -> Iterator[Reason]:
     """The sentences of an alert about the present status."""
     kind, _ = change.subject
     status = change.status
@@ -305,15 +300,15 @@ def _state(change: StatusChange) -> Iterator[Reason]:
         yield Reason("is_down", cause=status.reason)
 
 
-def _related(kind: Subject, key: str, config: Config, users: Users) -> Iterator[Reason]:
+def _related_object_sentences(kind: Subject, key: str, config: Config, users: Users) -> Iterator[Reason]:
     """The sentences of an alert about the endpoint, pools, addresses and access domains that are concerned."""
     if kind == "address" and key in config.addresses:
         yield Reason("endpoint_is", endpoint=config.addresses[key].endpoint)
         yield _listed("pools_holding", "in_no_pool", config.pools_of_address.get(key, ()))
     elif kind == "pool" and key in config.pools:
         yield _listed("addresses_held", "holds_no_address", [ref.address for ref in config.pools[key].addresses])
-    enabled = sum(count for settings, count in users.settings.items() if settings.enabled)
-    yield _listed("access_domains_using", "unused", users.first, enabled)
+    enabled_count = sum(count for settings, count in users.settings.items() if settings.enabled)
+    yield _listed("access_domains_using", "unused", users.first, enabled_count)
 
 
 def node_message(event: Event, node: str, problem: Reason) -> AlertReasons:
@@ -346,7 +341,8 @@ def users_of(pools: Iterable[str], config: Config) -> Users:
 
 
 def _listed(code: str, code_if_empty: str, names: Sequence[str], total: int = 0) -> Reason:
-    """The first names, and how many more there are. `total` is their number if `names` is not complete."""
+    """A sentence with the first names, and how many more there are. If `names` is already shortened, `total` is the
+    number of all names."""
     if not names:
         return Reason(code_if_empty)
     unlisted = (total or len(names)) - MAX_LISTED_NAMES

@@ -27,22 +27,20 @@ ReportsByTask = Mapping[Task, Mapping[str, Report]]
 
 @dataclass(frozen=True, slots=True)
 class ExpectedTask:
-    """A task that should be run.
-
-    failure_rate  the percentage of locations that must find the address down
-    places        the locations that run the task
-    runs_here     whether this location is one of them
-    request       the request and its endpoint; tasks with equal ones have the same results
-    keeps_tie     whether the verdict stays as it was if the rate is 50 and exactly half of the locations find it down
-    by_line       how the locations on each line judge it; None if all locations decide for all clients
-    """
+    """A task that should be run."""
 
     failure_rate: int
+    """The percentage of locations that must find the address down."""
     places: frozenset[str]
+    """The locations that run the task."""
     runs_here: bool = True
+    """Whether this node's location is among `places`."""
     request: object = None
+    """What the check sends, and to which endpoint. Tasks with equal requests have the same results."""
     keeps_tie: bool = False
+    """Whether the verdict stays as it was if `failure_rate` is 50 and exactly half of the locations see a failure."""
     by_line: LineRules | None = None
+    """How the locations on each line judge the task; None if all locations together decide for all clients."""
 
     def verdict(self, reports: Sequence[Report], before: Verdict, now: float) -> Verdict:
         """The verdict that follows from these reports."""
@@ -83,16 +81,16 @@ class HealthState:
         failure rate.
         """
         replaced = self._expected.keys() if in_place_of is None else in_place_of
-        former = {task: self._expected[task] for task in replaced}
-        removed = former.keys() - expected.keys()
-        taken_over = self._of_dead_hosts(former, expected) | _predecessors(self._expected, expected, removed)
+        former_tasks = {task: self._expected[task] for task in replaced}
+        removed = former_tasks.keys() - expected.keys()
+        taken_over = self._of_dead_hosts(former_tasks, expected) | _predecessors(self._expected, expected, removed)
         for task in removed:
             del self._expected[task]
         self._expected.update(expected)
 
         local_tasks = {task for task, rules in expected.items() if rules.runs_here}
-        self.pending -= former.keys() - local_tasks
-        self.pending |= local_tasks - former.keys()
+        self.pending -= former_tasks.keys() - local_tasks
+        self.pending |= local_tasks - former_tasks.keys()
 
         for task, predecessor in taken_over.items():
             self._take_over(task, predecessor)
@@ -100,11 +98,12 @@ class HealthState:
         for task in removed:
             self.verdicts.pop(task, None)
             self.reports.pop(task, None)
-        changed = [task for task, rules in expected.items() if task in self.reports and former.get(task) != rules]
+        changed = [task for task, rules in expected.items() if task in self.reports and former_tasks.get(task) != rules]
         return removed, {task.address for task in changed if self._judge(task, now)}
 
     def _of_dead_hosts(self, former: Collection[Task], expected: Iterable[Task]) -> dict[Task, Task]:
-        """Maps the tasks of new IP addresses to a former task of the same address and monitor, if all those are down.
+        """Maps each task for a new IP address to a former task of the same address and monitor, whose results it takes
+        over. This is done only if all former tasks of that address and monitor are down.
 
         Otherwise a dead load balancer would be up again each time that its host resolves to other IP addresses.
         """
@@ -188,8 +187,8 @@ class HealthState:
         return expected.verdict(tuple(reports.values()), self.verdicts.get(task, UNKNOWN), now)
 
     def verdict_by_line(self, task: Task, rules: LineRules, now: float, assumed: ReportsByTask) -> Verdict:
-        """The verdict if the task were judged by line, by its `assumed` reports if it has any. May be called from
-        another thread."""
+        """The verdict that the task would have if it were judged by line. If `assumed` has reports on the task, they
+        are used in place of the real reports. May be called from another thread."""
         expected = self._expected.get(task)
         reports = tuple((assumed.get(task) or self.reports.get(task, {})).values())
         before = self.verdicts.get(task, UNKNOWN)
@@ -227,22 +226,24 @@ class HealthState:
         if task not in self._expected or report.place not in self._expected[task].places:
             return False
         by_location = self.reports.setdefault(task, {})
-        former = by_location.get(report.place)
-        if _is_outdated(report, former, now):
+        last_report = by_location.get(report.place)
+        if _is_outdated(report, last_report, now):
             return False
         if not _is_undecided(report):
             self.pending.discard(task)
         if not report.unable:
             self.recent.note(report)
-        elif former and former.state is not TaskState.NO_DATA:
+        elif last_report and last_report.state is not TaskState.NO_DATA:
             # The report repeats the state of the last check. If the time of that check is unknown, the estimate must
             # not advance with each report.
-            report = replace(report, checked=former.checked or min(former.expires, now))
-        if former and _is_undecided(report) and former.state is not TaskState.NO_DATA:
+            report = replace(report, checked=last_report.checked or min(last_report.expires, now))
+        if last_report and _is_undecided(report) and last_report.state is not TaskState.NO_DATA:
             return False
         by_location[report.place] = report
-        newly_unable = report.unable and not (former and former.unable and former.detail == report.detail)
-        able_again = former is not None and former.unable and not report.unable
+        newly_unable = report.unable and not (
+            last_report and last_report.unable and last_report.detail == report.detail
+        )
+        able_again = last_report is not None and last_report.unable and not report.unable
         return self._judge(task, now) or newly_unable or able_again
 
     def _note_contact(self, report: Report, now: float) -> None:
@@ -281,7 +282,10 @@ def _predecessors(
 def _outline(verdict: Verdict) -> tuple[object, ...]:
     """The parts of a verdict whose change must be published: the state, the kind of a failure, whether a minority of
     the locations sees a failure, and the outline of each line's verdict."""
-    kind = _kind_of(verdict.reason) if verdict.state is TaskState.ALERT else verdict.reason.code == "failing_at"
+    if verdict.state is TaskState.ALERT:
+        kind: object = _kind_of(verdict.reason)
+    else:
+        kind = verdict.reason.code == "failing_at"  # a minority of the locations sees a failure
     return verdict.state, kind, *((line, _outline(on_line)) for line, on_line in verdict.lines)
 
 
@@ -295,14 +299,14 @@ def _kind_of(reason: Reason) -> tuple[object, ...]:
 
 
 def _is_undecided(report: Report) -> bool:
-    """Whether the location has seen failures, but too few to decide. What it decided earlier, about another endpoint or
-    before a restart, counts until it decides again."""
+    """Whether the location has seen failures, but too few to decide. The location's earlier result counts until it
+    decides again, even if that result is about another endpoint or from before a restart."""
     return report.state is TaskState.NO_DATA and not report.unable
 
 
 def _is_outdated(report: Report, known: Report | None, now: float) -> bool:
-    """Whether the known report of the location is on a later check. A report that counts always replaces one that has
-    expired."""
+    """Whether `report` is about an earlier check than the `known` report of the same location. A report that has not
+    expired is never outdated by an expired report."""
     if known is None or known.expires <= now < report.expires:
         return False
     return 0 < report.checked < known.checked - CHECK_TIME_TOLERANCE

@@ -1,8 +1,8 @@
 """The verdict of the locations on each line, also when they have stopped reporting.
 
-A fault between carriers often cuts the path to the node too, so silence is no recovery. A silent line that found a
-server down keeps that verdict for some time. A silent line that found it up loses its verdict, and the next line
-decides for its clients.
+A fault between carriers often cuts the path to the node too, so silence does not mean that a server has recovered. If
+the locations on a line found a server down and then stop reporting, the line keeps that verdict for some time. If they
+found it up, the line loses its verdict, and its clients get the verdict of their next line.
 """
 
 from __future__ import annotations
@@ -44,13 +44,13 @@ class LineRules:
         verdicts: list[tuple[str, Verdict]] = []
         for line, locations in self.lines:
             on_line = [report for report in results if report.place in locations]
-            current = [report for report in on_line if counts(report, now, locations)]
+            current_reports = [report for report in on_line if counts(report, now, locations)]
             tie = tied.on(chain(line)).state
-            last = self._last_verdict(on_line, tie, now) if len(current) < len(on_line) else None
-            if last and (last.state is TaskState.ALERT or overall.stale):
-                verdicts.append((line, last if current else self._as_stale(last, on_line)))
-            elif current:
-                verdicts.append((line, self._verdict(current, tie)))
+            last_verdict = self._last_verdict(on_line, tie, now) if len(current_reports) < len(on_line) else None
+            if last_verdict and (last_verdict.state is TaskState.ALERT or overall.stale):
+                verdicts.append((line, last_verdict if current_reports else self._as_stale(last_verdict, on_line)))
+            elif current_reports:
+                verdicts.append((line, self._verdict(current_reports, tie)))
         if all(verdict.state is overall.state for _, verdict in verdicts):
             return overall
         return replace(overall, lines=tuple(verdicts))
@@ -58,8 +58,8 @@ class LineRules:
     def _last_verdict(self, reports: Sequence[Report], tie: TaskState, now: float) -> Verdict | None:
         """The verdict at the last check of the line; None if that is too long ago.
 
-        The reports of locations that fall silent together expire one after the other. That must not let the last of
-        them decide alone.
+        When several locations fall silent together, their reports expire one after the other. The report that expires
+        last must not decide alone, so all reports count that were valid at the time of the last check.
         """
         last_check = max(map(self._check_time, reports))
         if now - last_check >= self.stale_seconds:

@@ -33,8 +33,8 @@ def predecessors(
     """Maps new tasks to earlier tasks whose results they can take over. This keeps a server down when its address or
     monitor is renamed, or when the monitor checks another port.
 
-    `new` and `before` have the request and endpoint of each task. `gone` are the tasks in `before` that no longer
-    exist.
+    `new` and `before` give the request (including the endpoint) of each new and each earlier task. `gone` are the
+    earlier tasks that no longer exist.
     """
     if not new:
         return {}
@@ -68,12 +68,6 @@ class Report:
     """The current result of one task at one location. It expires if the location stops reporting.
 
     Times are in seconds since the epoch.
-
-    since    when `state` began
-    expires  until when the report counts
-    unable   the location cannot run the check now; `state` is then the last result
-    checked  the time of the last check; 0 if there was none
-    latency  the seconds until its response; None if there was none
     """
 
     task: Task
@@ -81,10 +75,15 @@ class Report:
     state: TaskState
     reason: Reason
     since: float
+    """When `state` began."""
     expires: float
+    """When the report stops counting."""
     unable: bool = False
+    """Whether the location cannot run the check now. `state` is then the result of its last check."""
     checked: float = 0.0
+    """The time of the last check; 0 if there was none."""
     latency: float | None = None
+    """The seconds that the response to the last check took; None if there was no response."""
 
     @property
     def detail(self) -> str:

@@ -19,7 +19,7 @@ SAME_CHECK_TOLERANCE = 0.05
 """Seconds. Two reports on one task whose times differ by no more than this are about the same check, sent twice."""
 
 CHECKS_IN_MEDIAN = 9
-"""The time of a task is the median of this many recent checks."""
+"""The response time of a task is the median over this many recent checks."""
 
 _STATES = tuple(TaskState)
 
@@ -66,7 +66,8 @@ class Recent:
         return {location: tuple(checks)[-last:] for location, checks in sorted(self._checks.get(task, {}).items())}
 
     def time(self, task: Task, location: str) -> float:
-        """The median seconds of the last checks with a response; infinite without any. May be called in any thread."""
+        """The median response time of the last checks, in seconds; infinite if none of them got a response. May be
+        called in any thread."""
         checks = self._checks.get(task, {}).get(location)
         last_latencies = checks.latencies[-CHECKS_IN_MEDIAN:] if checks else ()
         measured = [latency for latency in last_latencies if not isnan(latency)]
@@ -95,7 +96,7 @@ class _Checks:
     def add(self, at: float, latency: float | None, state: TaskState) -> None:
         up = 0 if state is TaskState.ALERT else 1
         answered = 0 if latency is None else 1
-        self.counts = self.counts.plus(CheckCounts(1, up, answered, latency or 0.0))
+        self.counts = self.counts.plus(CheckCounts(checks=1, up=up, answered=answered, latency=latency or 0.0))
         if len(self.at) == MAX_RECENT_CHECKS:
             del self.at[0], self.latencies[0], self.states[0]
         self.at.append(at)

@@ -37,7 +37,8 @@ class Status:
     down_ips: tuple[tuple[str, Status], ...] = ()
     """For a flattened address: its IP addresses that are down on some or all lines."""
     types: tuple[tuple[str, Status], ...] = ()
-    """For a flattened address: its status for A and for AAAA, if they are not available for the same clients."""
+    """For a flattened address: its status for A and its status for AAAA. Empty if both types are available for the
+    same clients."""
 
     def of_type(self, record_type: str) -> Status:
         """The status in answers of this record type."""
@@ -49,7 +50,7 @@ class Status:
 
     @property
     def anywhere(self) -> Status:
-        """The status for a line on which it is available, if there is one."""
+        """The status on the first line that has the object available; this status itself if no line has."""
         return next((status for _, status in self.lines if status.available), self)
 
     @property
@@ -65,7 +66,7 @@ class Status:
         return tuple(line for line, status in self.lines if status.health is Health.EXCEPTIONAL)
 
     def steers_as(self, other: Status) -> bool:
-        """Whether this status and `other` mean availability for the same clients."""
+        """Whether this status and `other` make the object available to exactly the same clients."""
         if self.types or other.types:
             return all(self.of_type(type_).steers_as(other.of_type(type_)) for type_ in ("A", "AAAA"))
         if not (self.is_split or other.is_split):
@@ -94,7 +95,8 @@ class Status:
 def split_status(parts: Sequence[ByLine[object]], status_on: Callable[[Sequence[str]], Status]) -> Status:
     """The status for `default`, which includes the statuses of other lines if they differ; see `for_all_clients`.
 
-    The reason leaves out regions if a carrier explains the failure: the carrier's location is in these regions too.
+    If a carrier explains the failure, the reason names no regions: they fail only because the carrier's location is in
+    these regions too.
     """
     lines = for_all_clients(parts, status_on, lambda status: status.available)
     _, default = lines[-1]

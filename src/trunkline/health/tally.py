@@ -18,26 +18,24 @@ from trunkline.results.checks import TaskState
 NOT_CHECKED = Reason("not_checked")
 
 CANNOT_CHECK = ("cannot_check", "cannot_check_error")
-"""The codes of the reasons of a location that is unable to run a check."""
+"""The reason codes with which a location reports that it is unable to run a check."""
 
-HALF = 50
-"""The failure rate, in per cent, at which half of the locations decide."""
+HALF_IN_PER_CENT = 50
+"""The only failure rate at which a tie is possible: exactly half of the locations find a task down."""
 
 
 @dataclass(frozen=True, slots=True)
 class Rules:
-    """When the state of a task changes. Times are in seconds.
-
-    evaluation_count  failures in a row until it is down
-    recovery_count    successes in a row until it is up again
-    fail_back_delay   how long all checks must have succeeded until it is up again
-    max_gap           after a longer time without a check, successes are counted from the beginning
-    """
+    """When the state of a task changes. Times are in seconds."""
 
     evaluation_count: int
+    """The number of failures in a row after which the task is down."""
     recovery_count: int = 1
+    """The number of successes in a row after which the task is up again."""
     fail_back_delay: float = 0.0
+    """How long all checks must have succeeded before the task is up again."""
     max_gap: float = inf
+    """If more time than this passes between two checks, the count of successes starts again."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,7 +65,10 @@ class Tally:
         delay = _recovery_delay(successes, at - good_since, rules) if self.state is TaskState.ALERT else None
         state = TaskState.ALERT if delay else TaskState.OK
         since = self.since if state is self.state else at
-        return Tally(state, 0, since, delay or observation.reason, successes, good_since, at)
+        reason = delay or observation.reason
+        return Tally(
+            state, failures=0, since=since, reason=reason, successes=successes, good_since=good_since, checked=at
+        )
 
     def _after_failure(self, reason: Reason, rules: Rules, at: float) -> Tally:
         failures = self.failures + 1
@@ -83,7 +84,7 @@ class Tally:
 
 
 def _recovery_delay(successes: int, good_for: float, rules: Rules) -> Reason | None:
-    """Why a task that was down is not up again yet, or None if it is."""
+    """Why a task that was down must stay down despite a success; None if it is up again."""
     if successes < rules.recovery_count:
         return Reason("recovering", good=successes, count=rules.recovery_count)
     if good_for < rules.fail_back_delay:
@@ -93,7 +94,7 @@ def _recovery_delay(successes: int, good_for: float, rules: Rules) -> Reason | N
 
 @dataclass(frozen=True, slots=True)
 class Verdict:
-    """Whether a task is up or down, and why. `stale`: all reports have expired.
+    """Whether a task is up or down, and why. The verdict is `stale` if all reports on the task have expired.
 
     `lines` has the verdict of the locations on each line. It is empty if all lines agree with `state`.
     """
@@ -146,7 +147,7 @@ def judge(
 
 def is_down(failed: int, counted: int, failure_rate: int, tied: TaskState) -> bool:
     """Whether enough of the locations that count find a task down; see `judge`."""
-    if failure_rate == HALF and failed * 2 == counted:
+    if failure_rate == HALF_IN_PER_CENT and failed * 2 == counted:
         return tied is TaskState.ALERT
     return failed > 0 and failed * 100 >= failure_rate * counted
 
@@ -159,7 +160,8 @@ def counts(report: Report, now: float, locations: Container[str]) -> bool:
 
 
 def reason_of_verdict(counted: Sequence[Report], failed: Sequence[Report], alert: bool) -> Reason:
-    """The reason of the first location, by name, that agrees with the verdict, and how many locations fail."""
+    """The reason that the first location (by name) with the same result as the verdict reports. If there are several
+    locations and some see a failure, the reason also says how many."""
     agreeing = failed if alert else [report for report in counted if report.state is TaskState.OK]
     first = min(agreeing, key=lambda report: report.place)
     if len(counted) == 1 or not failed:

@@ -14,7 +14,11 @@ from trunkline.steering.sticky import Kind, member_key
 
 
 def answer_of(choice: Choice, *, names_apart: bool) -> Answer:
-    """The records of a choice. `names_apart`: the query asks for addresses, so domain names are returned as CNAME."""
+    """The records of a choice.
+
+    Set `names_apart` if the query asks for IP addresses (A or AAAA). Endpoints that are domain names then need another
+    record type than the query's, and are marked to be returned as a CNAME.
+    """
     if choice.draw in WITHOUT_RECORDS:
         return Answer(choice.draw, (), (), choice.ttl)
     groups = [_group(pool, names_apart) for pool in choice.pools]
@@ -38,7 +42,7 @@ def _group(pool: ChosenPool, names_apart: bool) -> Group:
         return Group(Draw.ALL, (endpoint_to_wire(first_endpoint),), (), is_cname)
     rdatas = tuple([endpoint_to_wire(address.endpoint) for address in addresses])
     weights = tuple([address.weight for address in addresses]) if pool.draw.is_weighted else ()
-    return Group(pool.draw, rdatas, weights, is_cname, (), _keys(pool.draw, "address", addresses))
+    return Group(pool.draw, rdatas, weights, is_cname, sizes=(), keys=_keys(pool.draw, "address", addresses))
 
 
 def _flattened_group(pool: ChosenPool) -> Group:
@@ -59,17 +63,20 @@ def _keys(draw: Draw, kind: Kind, members: Iterable[ChosenPool | ChosenAddress])
 
 
 def _each_record_once(groups: Iterable[Group]) -> list[Group]:
-    """Pools may share addresses, but a record set has each record once (RFC 2181 section 5). So a group loses the
-    records that earlier groups always return. Groups that select by weight keep all records: they may return others."""
+    """Removes from each group the records that earlier groups always return. Pools may share addresses, but a record
+    set has each record once (RFC 2181 section 5).
+
+    A group that selects by weight keeps all its records, because a query gets only the selected member of it.
+    """
     seen: set[bytes] = set()
     reduced = []
     for group in groups:
-        rest = tuple(rdata for rdata in group.rdatas if rdata not in seen)
+        new_rdatas = tuple(rdata for rdata in group.rdatas if rdata not in seen)
         if group.draw.is_weighted:
             reduced.append(group)
-        elif rest:
-            reduced.append(group._replace(draw=group.draw if len(rest) > 1 else Draw.ALL, rdatas=rest))
-            seen.update(rest)
+        elif new_rdatas:
+            reduced.append(group._replace(draw=group.draw if len(new_rdatas) > 1 else Draw.ALL, rdatas=new_rdatas))
+            seen.update(new_rdatas)
     return reduced
 
 

@@ -23,14 +23,15 @@ class Chains:
         self._results: dict[str, Reason | None] = {}
 
     def why_no_address(self, name: str) -> Reason | None:
-        """None if any chain from this name can lead to an address, or if other servers decide."""
+        """Why the chains from this name end without an address. None if any of them can lead to an address, or leads
+        to a name that other servers answer for."""
         if name not in self._results:
             self._solve(name)
         return self._results[name]
 
     def _solve(self, start: str) -> None:
-        """Determines the result of every name that `start` leads to. If the chains of a name end differently, an
-        address takes precedence, then a name without an address, then a loop."""
+        """Determines the result of every name that `start` leads to. A name can have several chains that end
+        differently. An end with an address then takes precedence, then an end without an address, then a loop."""
         reached = [start]
         sources: dict[str, list[str]] = {start: []}
         first_targets: dict[str, str] = {}
@@ -52,7 +53,8 @@ class Chains:
                 self._solve_loop(name, first_targets)
 
     def _pass_back(self, ends: Iterable[str], sources: Mapping[str, Sequence[str]]) -> None:
-        """Passes the results of these ends back along the chains. A name without a result takes its closest end's."""
+        """Passes the results of these ends back along the chains. Each name that has no result yet gets the result of
+        the closest end. `sources` has, for each name, the names that point to it."""
         waiting = deque(ends)
         while waiting:
             name = waiting.popleft()
@@ -70,10 +72,11 @@ class Chains:
             path[name] = len(path)
             name = first_targets[name]
         if name in path:  # the path has reached a new loop
-            for member in list(path)[path[name] :]:
+            loop_start = path[name]
+            for member in list(path)[loop_start:]:
                 self._results[member] = _loop_reason(member, first_targets)
-        for before in path:
-            self._results.setdefault(before, self._results[name])
+        for visited_name in path:
+            self._results.setdefault(visited_name, self._results[name])
 
 
 def _loop_reason(name: str, first_targets: Mapping[str, str]) -> Reason:

@@ -26,8 +26,8 @@ from trunkline.steering.choice import Choice
 from trunkline.steering.choose import configured_lines
 
 MAX_CACHED_SETTINGS = 2000
-"""The most settings whose comparison is cached. If no access domains share settings, a larger cache only takes
-memory."""
+"""The maximum number of distinct settings for which the result of the comparison is cached. The cache helps only access
+domains that share their settings; for all others, a larger cache would just take memory."""
 
 Compilation = tuple[Compiler, Compiled]
 
@@ -55,13 +55,13 @@ def first_answer_changes(before: Compilation, after: Compilation, keys: Iterable
     """The first `limit` of `answer_changes`. The others are only counted, which is much faster."""
     comparison = _Comparison(before, after)
     changes: list[AnswerChange] = []
-    others = 0
+    unlisted_count = 0
     for key in sorted_in_steps(set(keys)):
         if len(changes) < limit:
             changes += comparison.changes(key)
         else:
-            others += comparison.count(key)
-    return FirstChanges(tuple(changes[:limit]), len(changes) + others)
+            unlisted_count += comparison.count(key)
+    return FirstChanges(tuple(changes[:limit]), len(changes) + unlisted_count)
 
 
 class _Switch(NamedTuple):
@@ -93,7 +93,7 @@ class _Side:
         return answer_key(self.config.access_domains[key], self.config) if key in self.choices else None
 
     def zone_records(self, key: str) -> tuple[str, ...]:
-        """The zone's own records if they answer in place of the access domain, otherwise none."""
+        """The zone's own records for this name and type if they answer in place of the access domain; else empty."""
         return () if self.choices.get(key) else self._zone_answers.of(key)
 
     def deciding_lines(self, key: str) -> frozenset[str]:
@@ -150,8 +150,8 @@ class _Comparison:
         return len(switches)
 
     def _visible_switches(self, key: str) -> list[_Switch]:
-        """The switches, with the zone's records in place of a missing choice. A switch is left out if these records
-        are the addresses that clients get on its other side."""
+        """The switches that clients notice. Where the access domain is not steered, the zone's own records take the
+        place of its choice. A switch is left out if clients then get the same addresses before and after."""
         switches = self._switches(key)
         if not switches:
             return switches
@@ -166,7 +166,7 @@ class _Comparison:
         return [switch for switch in switches if switch.old_addresses != switch.new_addresses]
 
     def _switches(self, key: str) -> list[_Switch]:
-        """The lines whose choices have other addresses; every line if the TTL counts and has changed."""
+        """A switch for each line whose addresses change. With `with_ttl`, for every line if the TTL changes."""
         settings = self._before.answer_key(key), self._after.answer_key(key)
         if settings in self._switches_by_settings:
             return self._switches_by_settings[settings]
@@ -209,7 +209,8 @@ class _Comparison:
     def _views_of_classes(self, old_lines: frozenset[str], new_lines: frozenset[str]) -> Iterable[tuple[View, View]]:
         """The view before and after of each client class of both line tables.
 
-        A line that only one table has is in no view of the other table, where its clients match their remaining lines.
+        If only one table has a line, the views of the other table lack that line. In that other table, the clients of
+        the line get the view of their remaining lines.
         """
         if old_lines == new_lines:  # for example, only the line table changed: the views are known
             old_views = self._before.compiler.views(old_lines).distinct

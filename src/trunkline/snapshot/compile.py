@@ -75,7 +75,7 @@ class Compiled:
 
 
 class CompiledZone(NamedTuple):
-    """The records of a zone, with what they were made from."""
+    """The records of a zone, with the document, the signing keys and the serial that they were compiled from."""
 
     document: Zone
     keys: ZoneKeys | None
@@ -135,14 +135,16 @@ class Compiler:
         requests = before.snapshot.server_options.requests if same_zones else request_kinds(config.zones)
         aliases = self._steer_aliases(config, availability, choices, removed)
         steered |= aliases
-        gone = {name for name in map(steered_key, removed) if name in before.snapshot.steered and name not in aliases}
+        removed_names = {
+            name for name in map(steered_key, removed) if name in before.snapshot.steered and name not in aliases
+        }
         snapshot = Snapshot(
             self.table.client_classes,
             zones,
-            with_changes(before.snapshot.steered, steered, gone),
+            with_changes(before.snapshot.steered, steered, removed_names),
             server_options_of(config, self.identity, requests),
             limits_of(config.settings.rate_limit),
-            before.snapshot.steps_with((*steered, *gone)),
+            before.snapshot.steps_with((*steered, *removed_names)),
         )
         count = before.count + sum(map(len, choices.values()))
         count -= sum(len(before.choices.get(key, ())) for key in (*choices, *removed))
@@ -159,7 +161,8 @@ class Compiler:
     def _steer_aliases(
         self, config: Config, availability: Availability, choices: Mapping[str, Choices], removed: Iterable[str]
     ) -> dict[SteeredKey, Steered]:
-        """The snapshot entries of the ALIAS records among these keys, where no access domain answers in their place."""
+        """The snapshot entries of the ALIAS records whose keys are in `removed`, or have no choices in `choices`. For
+        all other keys an access domain answers in place of the ALIAS record."""
         if not config.aliases:
             return {}
         without_answer = [*removed, *(key for key in choices if not choices[key])]
@@ -206,7 +209,7 @@ class Compiler:
                 removed.append(key)
                 continue
             name = steered_key(key)
-            known = before.snapshot.steered.get(name)
+            former_entry = before.snapshot.steered.get(name)
             try:
                 settings = answer_key(domain, config)
                 served = served_by_settings.get(settings)
@@ -216,18 +219,18 @@ class Compiler:
                     served_by_settings[settings] = served
             except Exception as error:
                 failures[domain.kind, key] = internal_error(error)
-                if known and not has_new_table:
+                if former_entry and not has_new_table:
                     continue
                 # No former answer can be kept, so answer SERVFAIL: resolvers then query another server.
                 served = _same_for_all(self.views(frozenset()), self._grouping(LineUse()), Draw.FAIL)
             choices[key] = served.choices
             entry = Steered(*name, domain.ttl, served.plan, served.answers)
-            if has_new_table or entry != known:
+            if has_new_table or entry != former_entry:
                 steered[name] = entry
         return choices, steered, removed
 
     def with_table(self, table: LineTable) -> Compiler:
-        """A compiler for another line table. It expects that the same lines are configured."""
+        """A compiler for another line table. Its views are prepared for the lines that are configured at present."""
         all_lines = frozenset().union(*self._views)
         return replace(self, table=table, _views={all_lines: Views.of(table, all_lines)})
 
@@ -238,13 +241,15 @@ class Compiler:
     def views(self, configured: frozenset[str]) -> Views:
         """The views of the table for these configured lines; cached."""
         if configured not in self._views:
-            known = next((views for lines, views in self._views.items() if lines > configured), None)
-            self._views[configured] = known.under(configured) if known else Views.of(self.table, configured)
+            larger_views = next((views for lines, views in self._views.items() if lines > configured), None)
+            self._views[configured] = (
+                larger_views.under(configured) if larger_views else Views.of(self.table, configured)
+            )
         return self._views[configured]
 
     @cached_property
     def _transient_views(self) -> Callable[[frozenset[str]], Views]:
-        """The views for lines that matter only because of health. These lines change, so the cache is small."""
+        """The views for lines that matter only because of health. Such lines come and go, so the cache is small."""
         return lru_cache(MAX_TRANSIENT_VIEWS)(partial(Views.of, self.table))
 
     @cached_property
@@ -318,18 +323,18 @@ class Compiler:
                     self._zones[name] = former[name]
         return {zone.records.origin: zone.records for zone in self._zones.values()}
 
-    def _compile_zone(self, zone: Zone, config: Config, serial: int, known: CompiledZone | None) -> CompiledZone:
+    def _compile_zone(self, zone: Zone, config: Config, serial: int, former: CompiledZone | None) -> CompiledZone:
         """The zone's records, with everything that they depend on. Documents are immutable, so the same objects with
         the same serial give the same records."""
         keys = config.zone_keys.get(zone.name) if zone.dnssec else None
-        if known is None or known.keys is not keys:
+        if former is None or former.keys is not keys:
             records = compile_zone(zone, serial, keys)
-        elif known.document is not zone:
-            records = compile_zone(zone, serial, keys, (known.document, known.records))
-        elif known.serial != serial:
-            records = with_serial(known.records, serial)
+        elif former.document is not zone:
+            records = compile_zone(zone, serial, keys, (former.document, former.records))
+        elif former.serial != serial:
+            records = with_serial(former.records, serial)
         else:
-            return known
+            return former
         return CompiledZone(zone, keys, serial, records)
 
 
@@ -382,7 +387,7 @@ def _served(views: Views, grouping: Grouping, choices: Choices, domain: AccessDo
     returns one EDNS client subnet scope for them all. So resolvers can cache the answer for more clients.
     """
     numbers: dict[Answer, int] = {}
-    number_of: dict[int, int] = {}  # by the identity of a choice, because hashing it is slow
+    number_of: dict[int, int] = {}  # the number of each choice's answer, by id(), because hashing a choice is slow
     for choice in choices.values():
         if id(choice) not in number_of:
             answer = answer_of(choice, names_apart=domain.type != "CNAME")
@@ -392,6 +397,9 @@ def _served(views: Views, grouping: Grouping, choices: Choices, domain: AccessDo
 
 
 def _by_network(served: Served) -> Served:
-    """The answers with scopes of one client network, even while a single member is left. Some resolvers refresh an
-    answer by querying for its scope: after a wider one, they would keep one answer for many networks."""
+    """Limits the client subnet scope of the answers to one client network, even while only one member is available.
+
+    Some resolvers refresh an answer by querying for its whole scope. If they were once given a wider scope, they would
+    keep one answer for many networks.
+    """
     return served._replace(answers=tuple(answer._replace(by_network=True) for answer in served.answers))

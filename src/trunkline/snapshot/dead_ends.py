@@ -39,7 +39,8 @@ class DeadEnds:
 
 
 DeadEndFinder = Callable[[str, str], Reason | None]
-"""Says why a query for a name and type gets no address; None if it gets one. For CNAME, any address counts."""
+"""Says why a query for a name and type gets no address; None if it gets an address. If the type is CNAME, both an A and
+an AAAA record count as an address."""
 
 
 def find_dead_ends(compiled: Compiled, availability: Availability) -> DeadEnds:
@@ -58,7 +59,7 @@ def find_dead_ends(compiled: Compiled, availability: Availability) -> DeadEnds:
         }
         reasons = _reasons_by_address(endpoints, "CNAME", finder)
         for name, reason in reasons.items():
-            dead_ends.addresses[name] = _with_dead_ends(availability.addresses[name], [reason], 1)
+            dead_ends.addresses[name] = _with_dead_ends(availability.addresses[name], [reason], count=1)
         pool_status = availability.pools[pool.name]
         if reasons and pool_status.available:
             dead_ends.pools[pool.name] = _with_dead_ends(pool_status, reasons.values(), len(endpoints))
@@ -102,7 +103,7 @@ def _examine(
 
 
 def _reasons_by_address(endpoints: Mapping[str, str], type_: str, finder: DeadEndFinder) -> dict[str, Reason]:
-    """Why addresses lead nowhere. `endpoints` are by the name of the address."""
+    """For each address that leads nowhere, the reason. `endpoints` maps the names of addresses to their endpoints."""
     reasons = {}
     for name, endpoint in endpoints.items():
         reason = finder(endpoint, type_) if endpoint_type(endpoint) == "domain" else None
@@ -138,6 +139,7 @@ def _finder(compiled: Compiled) -> DeadEndFinder:
 
 
 def _step(compiled: Compiled, type_: str, name: str) -> Step:
+    """Looks up one name of a chain in the hosted zones and access domains; see `Step` for the result."""
     zone = compiled.config.zone_of(name)
     parsed = parse_name(name)
     if zone is None or zone.awaits_transfer:

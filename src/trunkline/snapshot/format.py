@@ -151,7 +151,8 @@ def _steps(change: Change) -> Iterable[bytes | memoryview]:
 
 
 def _classes(table: ClientClasses) -> Iterable[bytes | memoryview]:
-    yield _Step.CLASSES + _CLASSES.pack(table.classes, len(table.v4.starts), len(table.v6.starts) // 2)
+    v6_range_count = len(table.v6.starts) // 2  # each IPv6 start is stored as two 64-bit numbers
+    yield _Step.CLASSES + _CLASSES.pack(table.classes, len(table.v4.starts), v6_range_count)
     yield _raw("I", table.v4.starts)
     yield _raw("H", table.v4.classes)
     yield _raw("Q", table.v6.starts)
@@ -194,8 +195,8 @@ def _zone_key(key: ZoneKey) -> bytes:
 def _all_steered(change: Change) -> Iterable[bytes]:
     """The steps for plan changes, then for changed entries. Each plan is written once, before the steps that use it."""
     plan_changes = sorted(change.plan_changes.items())
-    put = [change.steered[name] for name in sorted_in_steps(change.steered)]
-    plans = [*(plan for _, plan in plan_changes), *(entry.plan for entry in put)]
+    entries = [change.steered[name] for name in sorted_in_steps(change.steered)]
+    plans = [*(plan for _, plan in plan_changes), *(entry.plan for entry in entries)]
     # Hashing a plan is slow, because it has many classes. Most entries share a plan object, so each is hashed once.
     distinct = {id(plan): plan for plan in plans}
     numbers: dict[Plan, int] = {}
@@ -206,7 +207,7 @@ def _all_steered(change: Change) -> Iterable[bytes]:
     for (name, type_), plan in plan_changes:
         yield _Step.CHANGE_PLAN + _with_length(name) + _PLAN_CHANGE.pack(type_, number_by_identity[id(plan)])
     answers: dict[int, bytes] = {}  # by identity, because many entries share one tuple of answers
-    for entry in put:
+    for entry in entries:
         encoded = answers.get(id(entry.answers))
         if encoded is None:
             encoded = b"".join(map(_answer, entry.answers))
@@ -218,7 +219,7 @@ def _all_steered(change: Change) -> Iterable[bytes]:
 def _plan(plan: Plan) -> bytes:
     """The step that defines a plan. If the plan has no lines, all queries are counted under the line `default`."""
     count = len(plan.answer_of_class)
-    column = struct.Struct(f"<{count}H")  # three times as fast as an array
+    column = struct.Struct(f"<{count}H")  # one number per class; struct packs them three times as fast as `array`
     answers = column.pack(*plan.answer_of_class)
     lines = column.pack(*plan.line_of_class) if plan.line_of_class else bytes(len(answers))
     codes = [code.encode() for code in plan.lines or (DEFAULT,)]

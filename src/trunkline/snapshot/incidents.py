@@ -27,10 +27,10 @@ from trunkline.steering.choice import Choice
 from trunkline.steering.choose import choose_for_each
 
 MAX_EXAMPLES = 5
-"""Access domains that are listed for each incident."""
+"""The maximum number of access domains that are listed for an incident."""
 
 MAX_CHANGES = 10
-"""Changed answers that are listed for each incident."""
+"""The maximum number of changed answers that are listed for an incident."""
 
 MAX_GROUPS = 1000
 """The most groups of access domains with the same settings that are examined, the largest first. It takes about 0.4 ms
@@ -38,7 +38,7 @@ for each group to determine what its clients would get without the failure. In t
 that use the address count as affected."""
 
 MAX_IN_SENTENCE = 3
-"""Maximum number of changes, lines and addresses in a sentence."""
+"""A sentence names at most this many changes, and for each change at most this many lines and addresses."""
 
 ANY = "any"
 """Stands for all lines."""
@@ -57,8 +57,8 @@ def find_incidents(compiled: Compiled, availability: Availability, held: Mapping
     """The incidents, the worst first: those that leave access domains without an available address, then those that
     change answers, then degraded addresses that clients get, then the others.
 
-    `availability` is what the answers are based on. `held` has the present status of addresses that the brake holds
-    back.
+    `availability` is what the answers are based on. For the addresses that the brake holds, it has an earlier status;
+    `held` has their present status.
     """
     config = compiled.config
     addresses = dict(_address_causes(config, availability, held))
@@ -73,7 +73,8 @@ def find_incidents(compiled: Compiled, availability: Availability, held: Mapping
         keys = dead_ends.users[name]
         unavailable = sum(not dead_ends.access_domains[key].available for key in keys)
         addresses[name] = _Cause("down", reason)
-        address_effects[name] = Effect(len(keys), unavailable, nsmallest(MAX_EXAMPLES, keys))
+        examples = nsmallest(MAX_EXAMPLES, keys)
+        address_effects[name] = Effect(access_domains=len(keys), unavailable=unavailable, examples=examples)
     incidents = [_incident("address", name, cause, address_effects[name], config) for name, cause in addresses.items()]
     incidents += [_incident("pool", name, cause, pool_effects[name], config) for name, cause in pools.items()]
     incidents += _domains_without_pools(compiled)
@@ -146,7 +147,8 @@ def _domains_without_pools(compiled: Compiled) -> Iterator[Incident]:
         domain = config.access_domains[key]
         if not domain.pools:
             cause = _Cause("empty", domain_status(domain, config, {}).reason)
-            yield _incident("access_domain", key, cause, Effect(1, 1, (key,)), config)
+            effect = Effect(access_domains=1, unavailable=1, examples=(key,))
+            yield _incident("access_domain", key, cause, effect, config)
 
 
 def _incident(kind: str, name: str, cause: _Cause, effect: Effect, config: Config) -> Incident:
@@ -211,7 +213,8 @@ class Effect:
         shown = tuple(_change_reason(change, examined) for change in self.changes[:MAX_IN_SENTENCE])
         count = self.access_domains
         changes = shown or None
-        more = len(self.counts) - len(shown) or None
+        unlisted_count = len(self.counts) - len(shown)
+        more = unlisted_count or None
         if self.unavailable == count:
             return Reason("effect_unavailable", count=count, changes=changes, more=more)
         return Reason("effect", count=count, unavailable=self.unavailable or None, changes=changes, more=more)
@@ -266,8 +269,8 @@ class EffectFinder:
         empty = frozenset(empty_pools)
         addresses = {name: Effect(is_used=self._is_used(name)) for name in self._down}
         pools = {name: Effect() for name in empty}
-        concerned = {pool for name in self._down for pool in config.pools_of_address.get(name, ())}
-        for number, group in enumerate(self._groups(concerned | empty)):
+        affected_pools = {pool for name in self._down for pool in config.pools_of_address.get(name, ())}
+        for number, group in enumerate(self._groups(affected_pools | empty)):
             is_available = any(self._availability.pools[ref.pool].anywhere.available for ref in group.domain.pools)
             examined = number < MAX_GROUPS
             for name, changes in self._changes(group, is_available, is_detailed=examined).items():
@@ -297,22 +300,23 @@ class EffectFinder:
         """For each address that has an effect on this group: the changed answers of the clients that would get it."""
         pools = (self._config.pools[ref.pool] for ref in group.domain.pools)
         used = {ref.address for pool in pools for ref in pool.addresses}
-        concerned = sorted(self._down & used)
+        down_addresses = sorted(self._down & used)
         if not (is_detailed and group.choices):
-            return {name: [] for name in concerned}
-        changes: dict[str, list[_Change]] = {} if is_available else {name: [] for name in concerned}
-        for names, change in self._missing(group, is_available):
+            return {name: [] for name in down_addresses}
+        changes: dict[str, list[_Change]] = {} if is_available else {name: [] for name in down_addresses}
+        for names, change in self._changes_with_causes(group, is_available):
             for name in names:
                 changes.setdefault(name, []).append(change)
         return changes
 
-    def _missing(self, group: _Group, is_available: bool) -> Iterator[tuple[set[str], _Change]]:
-        """Each changed answer of a group, with the addresses that cause it: those that its clients would get if all
-        were up."""
+    def _changes_with_causes(self, group: _Group, is_available: bool) -> Iterator[tuple[set[str], _Change]]:
+        """Each changed answer of a group, with the addresses that cause the change. These are the failing addresses
+        that the clients would get if all addresses were up."""
         usual = choose_for_each(group.domain, group.choices, self._usual_config, self._usual_availability)
         by_choice: dict[tuple[int, int], tuple[Choice, Choice, list[str]]] = {}
         for view, current in group.choices.items():
-            _, _, lines = by_choice.setdefault((id(usual[view]), id(current)), (usual[view], current, []))
+            choice_pair = id(usual[view]), id(current)
+            _, _, lines = by_choice.setdefault(choice_pair, (usual[view], current, []))
             lines.append(view[0] if view else ANY)
         by_answers: dict[tuple[tuple[str, ...], tuple[str, ...]], tuple[set[str], list[str]]] = {}
         for before, current, lines in by_choice.values():
@@ -328,7 +332,7 @@ class EffectFinder:
 
     @cached_property
     def _held(self) -> frozenset[str]:
-        """Addresses that are answered although they are down."""
+        """The addresses that are still in answers although their checks fail."""
         statuses = self._availability.addresses
         return frozenset(name for name in self._down if statuses[name].available and not statuses[name].is_split)
 
@@ -338,7 +342,8 @@ class EffectFinder:
 
     @cached_property
     def _usual_config(self) -> Config:
-        """The config without stored active members: the standby of a failed address may have become active."""
+        """The config as if nothing had failed. Stored active members are removed, and rankings have their fastest
+        member active, because the standby of a failed address may have become active."""
         config = self._config
         active_members = [(ActiveMember.kind, name) for name in config.active_members]
         rankings = [_with_fastest_active(ranking) for ranking in config.rankings.values()]
@@ -360,7 +365,7 @@ def _names(choice: Choice) -> set[str]:
 
 
 def _widest(lines: Iterable[str]) -> tuple[str, ...]:
-    """The lines that are not part of another one, the default line last."""
+    """The lines that are not contained in another of these lines (other than `default`), with `default` last."""
     distinct = set(lines)
     possible_parents = distinct - {DEFAULT}
     widest = [line for line in distinct if possible_parents.isdisjoint(ancestors(line))]

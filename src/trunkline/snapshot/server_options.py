@@ -25,7 +25,7 @@ NO_IDENTITY = ServerIdentity()
 
 
 def request_kinds(zones: Mapping[str, Zone]) -> RequestKinds:
-    """The requests that some zone uses, and that Python answers."""
+    """The kinds of requests that at least one zone needs. The engine passes only these kinds to Python."""
     used = RequestKinds.NONE
     if any(zone.primaries for zone in zones.values()):
         used |= RequestKinds.NOTIFY

@@ -19,42 +19,40 @@ from trunkline.policies.policy import Draw as Draw
 
 
 class Group(NamedTuple):
-    """The records of one pool in an answer, and how a query selects from them.
-
-    `weights` has the weight of each member if `draw` is weighted, else it is empty. `sizes` then has the number of
-    rdatas of each member; it is empty if each has one. `keys` identifies each member if `draw` is STICKY. With `cname`,
-    the rdatas are names although the query asks for addresses: the answer is then one CNAME (a pool of domain names).
-    """
+    """The records of one pool in an answer, and how a query selects from them."""
 
     draw: Draw
     rdatas: tuple[bytes, ...]
     weights: tuple[int, ...] = ()
+    """The weight of each member if `draw` is weighted; otherwise empty."""
     cname: bool = False
+    """Whether the rdatas are domain names although the query asks for IP addresses. The answer is then one CNAME."""
     sizes: tuple[int, ...] = ()
+    """If `draw` is weighted: how many of the rdatas belong to each member. Empty if each member has one rdata."""
     keys: tuple[int, ...] = ()
+    """If `draw` is STICKY: the number that identifies each member."""
 
     def __repr__(self) -> str:
-        """Without optional fields that are unused: nodes compare digests of this text, also with earlier releases."""
+        """Omits unused optional fields: nodes compare digests of this text, also with nodes of earlier releases."""
         optional = f", sizes={self.sizes}, keys={self.keys}" if self.sizes or self.keys else ""
         return f"Group(draw={self.draw!r}, rdatas={self.rdatas}, weights={self.weights}, cname={self.cname}{optional})"
 
 
 class Answer(NamedTuple):
-    """The answer for a client class: one group per pool, and how a query selects from them.
-
-    `ttl` counts if it is lower than the TTL of the steered name. `keys` identifies each group if `draw` is STICKY. With
-    `by_network`, the scope is at least the client's network, even if no draw is STICKY at present.
-    """
+    """The answer for a client class: one group per pool, and how a query selects from them."""
 
     draw: Draw
     groups: tuple[Group, ...]
     weights: tuple[int, ...] = ()
     ttl: int | None = None
+    """The TTL of this answer. It is used only if it is lower than the TTL of the steered name."""
     keys: tuple[int, ...] = ()
+    """If `draw` is STICKY: the number that identifies each group."""
     by_network: bool = False
+    """Whether the client subnet scope is never wider than the client's network, even if no draw is STICKY now."""
 
     def __repr__(self) -> str:
-        """Without optional fields that are unused: nodes compare digests of this text, also with earlier releases."""
+        """Omits unused optional fields: nodes compare digests of this text, also with nodes of earlier releases."""
         optional = "" if self.ttl is None else f", ttl={self.ttl}"
         if self.keys or self.by_network:
             optional += f", keys={self.keys}, by_network={self.by_network}"
@@ -131,7 +129,7 @@ class ZoneRecords:
 
 
 ChangedNames = Mapping[bytes, tuple[RecordSet, ...]]
-"""The records of the names of a zone that differ. Names without any are removed."""
+"""The names of a zone whose records have changed, with their new records. A name with no records is to be removed."""
 
 
 class RequestKinds(IntFlag):
@@ -192,9 +190,9 @@ SteeredKey = tuple[bytes, int]
 """A name in wire format and a record type."""
 
 MAX_STEPS = 64
-"""A snapshot knows this many of the changes that led to it."""
+"""A snapshot remembers at most this many of the latest changes that led to it."""
 
-MAX_STEERED = 1000
+MAX_NAMES_PER_STEP = 1000
 """A change is remembered if it has at most this many steered names. Otherwise whole snapshots are compared."""
 
 
@@ -202,8 +200,9 @@ MAX_STEERED = 1000
 class Snapshot:
     """All data for answering queries.
 
-    `steps` has the latest changes that led to it: the `identity` of the snapshot before, and the steered names that
-    were replaced or removed. So two snapshots can be compared without looking at all names.
+    `steps` has the latest changes that led to this snapshot. Each step is a pair: the `identity` of the snapshot before
+    the change, and the steered names that were replaced or removed. So two snapshots can be compared without looking at
+    all names.
     """
 
     client_classes: ClientClasses
@@ -216,7 +215,7 @@ class Snapshot:
 
     def steps_with(self, steered: Collection[SteeredKey]) -> tuple[tuple[object, Collection[SteeredKey]], ...]:
         """The `steps` of the next snapshot, which replaces or removes these names."""
-        if len(steered) > MAX_STEERED:
+        if len(steered) > MAX_NAMES_PER_STEP:
             return ()
         return (*self.steps, (self.identity, steered))[-MAX_STEPS:]
 
@@ -258,19 +257,19 @@ def difference(before: Snapshot, after: Snapshot) -> Change:
     """The change from `before` to `after`. Identical objects are unchanged."""
     has_new_table = after.client_classes is not before.client_classes
     if has_new_table:
-        touched: Collection[SteeredKey] = before.steered.keys() | after.steered.keys()
+        touched_keys: Collection[SteeredKey] = before.steered.keys() | after.steered.keys()
     else:
-        touched = after.changed_since(before)
+        touched_keys = after.changed_since(before)
     steered: dict[SteeredKey, Steered] = {}
     plan_changes: dict[SteeredKey, Plan] = {}
-    for key in touched:
-        known = before.steered.get(key)
+    for key in touched_keys:
+        former_entry = before.steered.get(key)
         entry = after.steered.get(key)
         if entry is None:
             continue
-        if has_new_table and known and (known.ttl, known.answers) == (entry.ttl, entry.answers):
+        if has_new_table and former_entry and (former_entry.ttl, former_entry.answers) == (entry.ttl, entry.answers):
             plan_changes[key] = entry.plan
-        elif entry is not known:
+        elif entry is not former_entry:
             steered[key] = entry
     zones, changed_zones = zone_changes(before.zones, after.zones)
     return Change(
@@ -279,7 +278,7 @@ def difference(before: Snapshot, after: Snapshot) -> Change:
         changed_zones=changed_zones,
         removed_zones=frozenset(before.zones.keys() - after.zones.keys()),
         steered=steered,
-        removed_steered=frozenset(key for key in touched if key in before.steered and key not in after.steered),
+        removed_steered=frozenset(key for key in touched_keys if key in before.steered and key not in after.steered),
         plan_changes=plan_changes,
         server_options=after.server_options if after.server_options != before.server_options else None,
         limits=after.limits if after.limits != before.limits else None,
@@ -295,10 +294,12 @@ def zone_changes(
     if after is before:
         return whole, changed
     for origin, zone in after.items():
-        known = before.get(origin)
-        if known is zone:
+        former_zone = before.get(origin)
+        if former_zone is zone:
             continue
-        names = changed_keys(known.names, zone.names) if known and known.keys == zone.keys else None
+        names = None
+        if former_zone and former_zone.keys == zone.keys:  # with other signing keys, the whole zone is published
+            names = changed_keys(former_zone.names, zone.names)
         if names is None or len(names) > len(zone.names) // NAMES_PER_CHANGE:
             whole[origin] = zone
         else:

@@ -19,8 +19,8 @@ from trunkline.snapshot.views import View, view_of
 from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw
 
 Lines = tuple[str, ...]
-"""All lines that the queries of an access domain were counted under. A query counts under the best line that its client
-is on. An entry may be a combination of lines."""
+"""All lines that the queries of an access domain were counted under. A query is counted under the most specific of
+these lines that its client is on. An entry may be a combination of lines."""
 
 Counts = Mapping[tuple[str, Lines], Sequence[int]]
 """The number of queries on each line, by the key of an access domain and its lines."""
@@ -45,7 +45,8 @@ class Divided:
 
 
 def divide(counts: Counts, compiled: Compiled, table: LineTable) -> Divided:
-    """Where these queries go. They may have been counted with other lines than `compiled` uses."""
+    """How these queries are divided among addresses and pools by the answers in `compiled`. The queries may have been
+    counted under other lines than `compiled` uses."""
     addresses: defaultdict[str, float] = defaultdict(float)
     pools: defaultdict[str, float] = defaultdict(float)
     estimated = 0.0
@@ -69,7 +70,7 @@ def divide(counts: Counts, compiled: Compiled, table: LineTable) -> Divided:
 
 
 def shares(choice: Choice) -> tuple[Share, ...]:
-    """How often each address comes first. Records that are given for the case that all is down have no share."""
+    """How often each address comes first in the answer. Records from `all_down_records` have no share."""
     pools = [_each_record_apart(pool) for pool in choice.pools]
     if not choice.draw.is_weighted:
         pools = _each_endpoint_once(pools)
@@ -82,7 +83,8 @@ def shares(choice: Choice) -> tuple[Share, ...]:
 
 
 def _each_record_apart(pool: ChosenPool) -> ChosenPool:
-    """The pool with a member for each IP address of its flattened names, if all its records rotate."""
+    """The pool with a separate member for each IP address of its flattened addresses. A pool that selects a member by
+    weight is returned unchanged."""
     is_drawn = pool.draw.is_weighted and len(pool.addresses) > 1
     if is_drawn or not any(address.records for address in pool.addresses):
         return pool
@@ -109,9 +111,9 @@ def _each_endpoint_once(pools: list[ChosenPool]) -> list[ChosenPool]:
     for pool in pools:
         if pool.draw.is_weighted and len(pool.addresses) > 1:
             reduced_pools.append(pool)
-        elif rest := tuple(address for address in pool.addresses if address.endpoint not in seen):
-            reduced_pools.append(ChosenPool(pool.name, pool.weight, Draw.ROTATE, rest, ()))
-            seen.update(address.endpoint for address in rest)
+        elif new_addresses := tuple(address for address in pool.addresses if address.endpoint not in seen):
+            reduced_pools.append(ChosenPool(pool.name, pool.weight, Draw.ROTATE, new_addresses, ()))
+            seen.update(address.endpoint for address in new_addresses)
     return reduced_pools
 
 
@@ -127,7 +129,8 @@ def _by_choices(counts: Counts, compiled: Compiled) -> Iterable[tuple[Choices, L
 
 
 def _counter_finder(counters: Lines) -> Callable[[Sequence[str]], str]:
-    """A function from the lines of a client to the counter of its queries: the one with its most specific lines."""
+    """Returns a function that is given the lines of a client, and finds the counter for that client's queries. Among
+    the counters whose lines the client is on, the counter with the most specific lines wins."""
     lines_of = {counter: frozenset(lines_in(counter)) for counter in counters}
     used = frozenset(line for lines in lines_of.values() for line in lines)
 
@@ -164,7 +167,8 @@ class _Clients:
         return self._known[lines, views]
 
     def shares(self, choices: Choices, classes: ClassesByView) -> tuple[Iterable[Share], bool]:
-        """The shares for these clients together, and whether they are the same for all of them."""
+        """The combined shares of these clients, and whether the result is exact. It is exact if all clients have the
+        same shares. Otherwise the shares of each class are weighted by the size of its address space."""
         distinct = {id(choices[view]): choices[view] for view in classes}
         shares_by_choice = {identity: shares(choice) for identity, choice in distinct.items()}
         if len(set(shares_by_choice.values())) <= 1:

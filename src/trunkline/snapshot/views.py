@@ -41,14 +41,16 @@ class Views:
         """Removes all lines that are not configured from each class. Classes with the same result share a view."""
         return cls(table.classes, tuple(range(len(table.classes)))).under(configured)
 
-    def under(self, fewer: frozenset[str]) -> Views:
+    def under(self, subset: frozenset[str]) -> Views:
         """The views for a subset of the configured lines. Faster than `of`, as there are fewer views than classes."""
         numbers: dict[View, int] = {}
-        of_view = [numbers.setdefault(view_of(view, fewer), len(numbers)) for view in self.distinct]
+        # For each present view, the index of the smaller view that it becomes.
+        of_view = [numbers.setdefault(view_of(view, subset), len(numbers)) for view in self.distinct]
         return Views(tuple(numbers), self._by_class(of_view))
 
     def grouping(self, use: LineUse) -> Grouping:
-        """The group of each class, and the line that it is counted under. These must be the views for `use.lines`."""
+        """For each class: its group, and the line that its queries are counted under. Call this only on the views that
+        were made for `use.lines`."""
         group_of_view = _numbered(map(use.group_of, self.distinct))
         line_of_view = tuple(map(use.counted_under, self.distinct))
         key = group_of_view, line_of_view
@@ -63,7 +65,8 @@ class Views:
         key = tuple(answer_of_view), grouping
         if key not in self._plans:
             answers = self._by_class(answer_of_view)
-            do_groups_share_answers = len({*zip(answers, grouping.group_of_class, strict=True)}) > len({*answers})
+            answer_group_pairs = set(zip(answers, grouping.group_of_class, strict=True))
+            do_groups_share_answers = len(answer_group_pairs) > len(set(answers))
             groups = grouping.group_of_class if do_groups_share_answers else ()
             self._plans[key] = Plan(answers, grouping.line_of_class, grouping.lines, groups)
         return self._plans[key]

@@ -36,20 +36,21 @@ def compile_zone(
 ) -> ZoneRecords:
     """The records of a valid zone, with this serial. Without `keys` the zone is not signed.
 
-    `known` is the zone before a change, with the same keys. Only the names that differ from it are compiled."""
+    `known` has the document and the records of the zone before a change, compiled with the same signing keys. Only the
+    names that have changed since then are compiled again."""
     contents = zone.contents
     origin = to_wire(zone.contents.origin)
     changed = contents.sets
-    present: Mapping[bytes, tuple[RecordSet, ...]] = {}
+    kept_names: Mapping[bytes, tuple[RecordSet, ...]] = {}
     if known:
         old_zone, old_records = known
         if not replaced_types(contents) and not replaced_types(old_zone.contents):  # signing would remove records
             changed = {name: contents.sets.get(name, {}) for name in changed_names(old_zone, zone)}
-            present = old_records.names
+            kept_names = old_records.names
     compiled = {to_wire(name): _record_sets(types) for name, types in changed.items()}
     compiled[origin] = _with_soa(_record_sets(contents.sets.get(contents.origin, {})), _soa_of(zone, serial))
-    put = {name: sets for name, sets in compiled.items() if sets}
-    names = with_changes(present, put, compiled.keys() - put.keys())
+    names_with_records = {name: sets for name, sets in compiled.items() if sets}
+    names = with_changes(kept_names, names_with_records, compiled.keys() - names_with_records.keys())
     if keys is None:
         return ZoneRecords(origin, names)
     return ZoneRecords(origin, _signed(names, zone, keys), tuple(_zone_key(key) for key in keys.keys))
@@ -64,7 +65,7 @@ def with_serial(records: ZoneRecords, serial: int) -> ZoneRecords:
     """A compiled zone with another serial."""
     apex_sets = records.names[records.origin]
     (soa,) = (record_set for record_set in apex_sets if record_set.type == RdataType.SOA)
-    changed = {records.origin: _with_soa(apex_sets, _numbered(soa, serial))}
+    changed = {records.origin: _with_soa(apex_sets, _soa_with_serial(soa, serial))}
     return replace(records, names=with_changes(records.names, changed))
 
 
@@ -78,10 +79,10 @@ def _soa_of(zone: Zone, serial: int) -> RecordSet:
     contents = zone.contents
     written = contents.sets.get(contents.origin, {}).get(RdataType.SOA)
     soa = _record_set(RdataType.SOA, written) if written else _default_soa(contents, zone.ttl)
-    return _numbered(soa, serial)
+    return _soa_with_serial(soa, serial)
 
 
-def _numbered(soa: RecordSet, serial: int) -> RecordSet:
+def _soa_with_serial(soa: RecordSet, serial: int) -> RecordSet:
     """The SOA record with this serial."""
     (data,) = soa.rdatas
     return replace(soa, rdatas=(data[: SERIAL.start] + serial.to_bytes(4) + data[SERIAL.stop :],))
@@ -99,8 +100,8 @@ def _signed(
 ) -> Mapping[bytes, tuple[RecordSet, ...]]:
     """The records of a signed zone: with DNSKEY, CDS and CDNSKEY, and without the types that the engine creates.
 
-    A zone that moves has the other provider's keys too. It has no CDS and CDNSKEY records, because a parent that reads
-    them would delete the other provider's DS record."""
+    A zone that is moving between providers also gets the other provider's keys. It gets no CDS and CDNSKEY records,
+    because a parent that reads them would delete the other provider's DS record."""
     origin = to_wire(zone.contents.origin)
     ttl = dnskey_ttl(zone)
     if replaced := replaced_types(zone.contents):

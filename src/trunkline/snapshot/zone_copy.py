@@ -1,8 +1,8 @@
 """The copy of a zone for other name servers, which know neither lines nor health.
 
-For an access domain it has the answer of clients on the line `default` while all checks succeed. So it depends on
-documents only, and the same serial always means the same records. Only the IP addresses of flattened hosts are not in
-the documents: the serial has an offset that grows when they change.
+For an access domain, the copy has the answer that a client on the line `default` gets when all checks succeed. So the
+copy depends on documents only, and the same serial always means the same records. The IP addresses of flattened hosts
+are the exception, as they are not in the documents. When they change, an offset that is added to the serial grows.
 """
 
 from __future__ import annotations
@@ -38,10 +38,12 @@ QUESTION_OFFSET = 12
 _COMPRESSION_POINTER = 0xC000
 """The two bits that mark a pointer to a name (RFC 1035 section 4.1.4)."""
 
+_POINTER_TO_ORIGIN = (_COMPRESSION_POINTER | QUESTION_OFFSET).to_bytes(2)
+
 _CLASS_IN = 1
 
 MADE_BY_SIGNING = frozenset({RdataType.DNSKEY, RdataType.CDS, RdataType.CDNSKEY})
-"""Types that make no sense at the top of an unsigned zone."""
+"""Apex records that signing adds. The copy is unsigned, so it omits them."""
 
 _NOT_COPIED = (Override.kind, ActiveMember.kind, Ranking.kind, LastGood.kind)
 """Documents that describe the current state."""
@@ -52,7 +54,10 @@ Weighted = TypeVar("Weighted", ChosenPool, ChosenAddress)
 
 @dataclass(frozen=True, slots=True)
 class ZoneCopy:
-    """All records of a zone, in the wire format of a message that asks for the zone's name. `records` lacks the SOA."""
+    """All records of a zone in wire format. The SOA record is in `soa`, not in `records`.
+
+    Owner names end in a compression pointer to the question of the message, which must be the zone's name.
+    """
 
     soa: bytes
     records: tuple[bytes, ...]
@@ -61,29 +66,35 @@ class ZoneCopy:
 
 def copy_zone(zone: Zone, served: ZoneRecords, config: Config, resolutions: Resolutions = NOTHING_RESOLVED) -> ZoneCopy:
     """The copy of a zone. `served` has the records that the engine answers with."""
-    names = {name: {record_set.type: record_set for record_set in sets} for name, sets in served.names.items()}
+    rrsets_by_name = {name: _by_type(sets) for name, sets in served.names.items()}
     for name, record_set in (
         *_alias_records(zone, config, resolutions),
         *_access_domain_records(zone, config, resolutions),
     ):
         if record_set.type != RdataType.CNAME:
-            names.setdefault(name, {})[record_set.type] = record_set
+            rrsets_by_name.setdefault(name, {})[record_set.type] = record_set
         elif name != served.origin:  # the apex can have no CNAME
-            names[name] = {record_set.type: record_set}
-    soa = names[served.origin].pop(int(RdataType.SOA))
+            rrsets_by_name[name] = {record_set.type: record_set}
+    soa = rrsets_by_name[served.origin].pop(int(RdataType.SOA))
     if served.keys:
         for type_ in MADE_BY_SIGNING:
-            names[served.origin].pop(int(type_), None)
+            rrsets_by_name[served.origin].pop(int(type_), None)
     records: list[bytes] = []
-    for name, types in names.items():
+    for name, types in rrsets_by_name.items():
         for record_set in types.values():
             records += _wire_records(name, record_set, served)
     (soa_record,) = _wire_records(served.origin, soa, served)
-    return ZoneCopy(soa_record, tuple(records), int.from_bytes(soa.rdatas[0][SERIAL]))
+    serial = int.from_bytes(soa.rdatas[0][SERIAL])
+    return ZoneCopy(soa_record, tuple(records), serial)
+
+
+def _by_type(sets: Iterable[RecordSet]) -> dict[int, RecordSet]:
+    return {record_set.type: record_set for record_set in sets}
 
 
 def _wire_records(name: bytes, record_set: RecordSet, zone: ZoneRecords) -> Iterator[bytes]:
-    owner = name[: len(name) - len(zone.origin)] + (_COMPRESSION_POINTER | QUESTION_OFFSET).to_bytes(2)
+    relative_name = name[: len(name) - len(zone.origin)]
+    owner = relative_name + _POINTER_TO_ORIGIN
     for rdata in record_set.rdatas:
         yield owner + struct.pack("!HHIH", record_set.type, _CLASS_IN, record_set.ttl, len(rdata)) + rdata
 
@@ -103,11 +114,11 @@ def _access_domain_records(zone: Zone, config: Config, resolutions: Resolutions)
     """The record sets of all access domains in the zone. CNAME sets come last, because they replace all other records
     of their name. If both A and AAAA give a CNAME for a name, the CNAME for A comes last."""
     domains = [domain for domain in config.access_domains.values() if domain.enabled and _is_in(domain, zone, config)]
-    domains.sort(key=lambda domain: domain.key, reverse=True)
+    domains.sort(key=lambda domain: domain.key, reverse=True)  # AAAA before A, so that the CNAME for A wins
     stateless = _without_state(config)
     availability = _all_up(domains, stateless, resolutions)
     by_settings: dict[SharedSettings, RecordSet | None] = {}
-    aliases = []
+    cname_sets = []
     for domain in domains:
         if domain.settings not in by_settings:
             lines = (DEFAULT,) if DEFAULT in configured_lines(domain, stateless) else ()
@@ -117,10 +128,10 @@ def _access_domain_records(zone: Zone, config: Config, resolutions: Resolutions)
             by_settings[domain.settings] = _record_set(domain, choice) if choice else None
         record_set = by_settings[domain.settings]
         if record_set and record_set.type == RdataType.CNAME:
-            aliases.append((text_to_wire(domain.name), record_set))
+            cname_sets.append((text_to_wire(domain.name), record_set))
         elif record_set:
             yield text_to_wire(domain.name), record_set
-    yield from aliases
+    yield from cname_sets
 
 
 def _is_in(domain: AccessDomain, zone: Zone, config: Config) -> bool:
@@ -129,8 +140,10 @@ def _is_in(domain: AccessDomain, zone: Zone, config: Config) -> bool:
 
 def _without_state(config: Config) -> Config:
     """The documents without those that describe the current state, such as overrides."""
-    state = [(kind, key) for kind in _NOT_COPIED for key in config.sorted_keys(kind)]
-    return config.changed([], state, config.revision) if state else config
+    state_keys = [(kind, key) for kind in _NOT_COPIED for key in config.sorted_keys(kind)]
+    if not state_keys:
+        return config
+    return config.changed([], state_keys, config.revision)  # puts nothing, and removes these keys
 
 
 def _all_up(domains: Iterable[AccessDomain], config: Config, resolutions: Resolutions) -> Availability:
@@ -145,7 +158,8 @@ def _all_up(domains: Iterable[AccessDomain], config: Config, resolutions: Resolu
 
 
 def _record_set(domain: AccessDomain, choice: Choice) -> RecordSet | None:
-    """All records that a query may get. A name has only one CNAME, so the first or heaviest domain name is used."""
+    """All records that a query may get. If the addresses are domain names, the one CNAME points to the address with the
+    highest weight, or to the first address if the policy has no weights."""
     if choice.draw is Draw.FAIL:
         return None
     if choice.draw is Draw.EMPTY:

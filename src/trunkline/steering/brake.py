@@ -36,12 +36,12 @@ class RecentChanges:
     counts: tuple[tuple[float, int], ...] = ()
 
     def with_changes(self, count: int, window: float, now: float) -> RecentChanges:
-        """Adds changes made now, and drops those from before the window."""
+        """Adds `count` changes made now, and drops the changes that are more than `window` seconds old."""
         recent = [(at, earlier_count) for at, earlier_count in self.counts if at > now - window]
         return RecentChanges((*recent, (now, count)))
 
     def refusal(self, brake: Brake, changing: int, total: int, now: float) -> Reason | None:
-        """Why another `changing` answers, out of `total`, may not change now; None if they may."""
+        """Why the brake refuses to change `changing` more answers now, out of `total` answers; None if it allows it."""
         if brake.per_cent is None or not changing:
             return None
         changed = sum(count for at, count in self.counts if at > now - brake.window)

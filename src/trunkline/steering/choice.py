@@ -19,13 +19,13 @@ RULE_NAMES: Mapping[str, str] = {
     "Q2": "first_available",
     "Q3": "no_matching_line",
 }
-"""The names of the fallback rules. All other rules have a name as their code."""
+"""The names of the rules that have short codes (see docs/steering.md). For every other rule, the code is its name."""
 
 FALLBACK_RULES = ("F2", "F3", "last_good", "given_records", "servfail", "empty")
 """The rules for when nothing is available."""
 
 FALLBACK_TO_OTHER_LINES = frozenset(("parent_line", "F1", "Q2", "Q3"))
-"""The rules for clients whose own line has nothing available, while others have."""
+"""The rules that apply when nothing is available on the client's own line, but something is on other lines."""
 
 Down = tuple[tuple[str, Reason], ...]
 """The addresses of an access domain that are not available for some clients, each with the reason."""
@@ -37,14 +37,14 @@ ALIAS_RECORD = "alias_record"
 """The rule for names that an ALIAS record answers for."""
 
 WITHOUT_RECORDS: Mapping[Draw, tuple[str]] = {Draw.FAIL: ("SERVFAIL",), Draw.EMPTY: ("NODATA",)}
-"""The draws that give no records, with what is shown as their answer."""
+"""The draws that give no records, each with the word that is shown to operators in place of the records."""
 
 
 class ChosenAddress(NamedTuple):
     """A chosen address with its weight. `name` is empty for a record from `all_down_records`.
 
-    `records` are the distinct IP addresses that stand for `endpoint` if it `is_flattened`. They are empty until
-    `steering.flatten` has filled them in for a line.
+    If the address `is_flattened`, `records` are the distinct IP addresses that are returned in place of `endpoint`.
+    They are empty until `steering.flatten` has filled them in for a line.
     """
 
     name: str
@@ -56,7 +56,7 @@ class ChosenAddress(NamedTuple):
     @classmethod
     def of(cls, address: Address, weight: int) -> ChosenAddress:
         """A configured address with its weight in a pool."""
-        return cls(address.name, address.endpoint, weight, (), address.flatten)
+        return cls(address.name, address.endpoint, weight, records=(), is_flattened=address.flatten)
 
     @property
     def answered(self) -> tuple[str, ...]:
@@ -103,7 +103,7 @@ class Choice:
     - a fallback rule (F1, F2, F3, Q2, Q3; see docs/steering.md), among the pools or the addresses of the only pool
     - the access domain's setting for the case that nothing is available (last_good, given_records, servfail, empty)
 
-    `down` has the unavailable addresses; None if they are not recorded. Apart from them, the choice depends only on the
+    `down` has the unavailable addresses; None if they are not recorded. The choice depends only on these addresses, the
     documents and the client's lines.
 
     `ttl` is the TTL of these records if it is lower than the access domain's.
@@ -128,8 +128,8 @@ class Choice:
         """Why these pools were chosen, and why these addresses in each of them."""
         if len(self.pools) == 1:
             return steps(*self.steps, *self.pools[0].steps)
-        inside = (steps(Reason("selected", name=pool.name), *pool.steps) for pool in self.pools)
-        return several([steps(*self.steps), *inside])
+        pool_reasons = (steps(Reason("selected", name=pool.name), *pool.steps) for pool in self.pools)
+        return several([steps(*self.steps), *pool_reasons])
 
     @property
     def endpoints(self) -> tuple[str, ...]:

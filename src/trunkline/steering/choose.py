@@ -33,7 +33,7 @@ from trunkline.policies import find_policy
 from trunkline.policies.policy import Member, Members, Picked, PolicyInput
 from trunkline.reasons.reason import Reason
 from trunkline.steering.choice import FALLBACK_TO_OTHER_LINES, Choice, ChosenAddress, ChosenPool, Down
-from trunkline.steering.fallback import NOTHING_AVAILABLE, as_last_available, fallback_choice
+from trunkline.steering.fallback import NOTHING_AVAILABLE, fallback_choice, last_good_availability
 
 Lines = Sequence[str]
 """The lines of a client, the most specific first."""
@@ -45,7 +45,7 @@ Choices = dict[tuple[str, ...], Choice]
 Owner = AccessDomain | Pool
 """The object that contains a list: an access domain lists pools, a pool lists addresses."""
 
-CUT_OFF = Reason("nothing_for_line")
+NOTHING_FOR_LINE = Reason("nothing_for_line")
 
 
 def configured_lines(domain: AccessDomain, config: Config) -> frozenset[str]:
@@ -101,7 +101,8 @@ def choose_for_each(
 ) -> Choices:
     """The choices for several classes of clients; `views` has the lines of each. Empty if nothing can answer.
 
-    `earlier` are choices for the same configuration. With health by line, they are kept where health has not changed.
+    `earlier` has choices that were made for the same configuration. With health by line, an earlier choice is reused
+    for clients for which the same addresses are still down.
     """
     availability = _for_type(domain, config, availability)
     members = pool_members(domain, config, availability.pools)
@@ -117,8 +118,8 @@ def choose_for_each(
 def seen_by(lines: Lines, domain: AccessDomain, config: Config, availability: Availability) -> Availability:
     """The availability of the addresses and pools of an access domain for a client on these lines.
 
-    If no pool is available for the client, the pools that are available for other lines count. The fault may be with
-    the locations on the client's lines, not with the servers.
+    If no pool is available on the client's lines, the pools that are available on other lines count as available. The
+    fault may lie with the locations that check from the client's lines, not with the servers.
     """
     availability = _for_type(domain, config, availability)
     return _seen_on_own_lines(lines, domain, config, availability) or availability.anywhere
@@ -160,7 +161,8 @@ class CandidateList:
         return None
 
     def pick(self, line: str | None, *, parent_lines: bool) -> Picked:
-        """Chooses members for clients whose best line is `line`. `parent_lines`: wider lines may be used instead."""
+        """Chooses members for clients whose best line is `line`. With `parent_lines`, members on wider lines are used
+        if that line has no available member."""
         picked = self._picks.get((line, parent_lines))
         if picked is None:
             picked = self._policy.pick(self._members, self._input(line, parent_lines))
@@ -175,7 +177,8 @@ class CandidateList:
 
 
 def active_member(owner: Owner, config: Config) -> str | None:
-    """The stored active member of a list; None if it has none or its policy preempts."""
+    """The stored active member of the owner's list. None if none is stored, or if the list always returns to its first
+    available member."""
     if not is_non_preemptive(owner):
         return None
     active = config.active_members.get(list_name(owner.kind, owner.key))
@@ -252,7 +255,8 @@ def _choose_by_line(
     availability: Availability,
     earlier: Mapping[tuple[str, ...], Choice],
 ) -> Choices:
-    """Chooses once for all clients for which the same addresses are down, unless `earlier` has the choice."""
+    """Chooses once for each set of clients that have the same addresses down. A choice in `earlier` is reused if it was
+    made for the same configured lines and the same unavailable addresses."""
     configured = configured_lines(domain, config)
     statuses = _statuses(domain, config, availability)
     unhealthy = {name: status for name, status in statuses.items() if status.lines or not status.available}
@@ -270,13 +274,15 @@ def _choose_by_line(
         else:
             undecided_views.setdefault(down, []).append(view)
     for down, similar_views in undecided_views.items():
-        if seen := _seen_on_own_lines(similar_views[0], domain, config, availability):
-            members = pool_members(domain, config, seen.pools)
-            choices |= _choose_available(domain, members, similar_views, config, seen, down)
+        if on_own_lines := _seen_on_own_lines(similar_views[0], domain, config, availability):
+            members = pool_members(domain, config, on_own_lines.pools)
+            choices |= _choose_available(domain, members, similar_views, config, on_own_lines, down)
         else:
             anywhere = availability.anywhere
             members = pool_members(domain, config, anywhere.pools)
-            choices |= _choose_available(domain, members, similar_views, config, anywhere, first_steps=(CUT_OFF,))
+            choices |= _choose_available(
+                domain, members, similar_views, config, anywhere, first_steps=(NOTHING_FOR_LINE,)
+            )
     return {view: choices[view] for view in views}
 
 
@@ -324,7 +330,7 @@ def _choose_available(
 
 def _choose_fallback(domain: AccessDomain, members: Members, views: Iterable[Lines], config: Config) -> Choices:
     """The choices when no pool is available."""
-    last_available = as_last_available(domain, config) if domain.all_down == "last_good" else None
+    last_available = last_good_availability(domain, config) if domain.all_down == "last_good" else None
     if last_available is None:
         return dict.fromkeys(map(tuple, views), fallback_choice(domain, members, config))
     members = pool_members(domain, config, last_available.pools)
@@ -357,8 +363,8 @@ def _choose(
 
 
 def _deciding_rule(rule: str, pools: Sequence[ChosenPool]) -> str:
-    """The `rule` that selected the pools. If it is no fallback rule and selected a single pool, a fallback rule inside
-    that pool takes its place."""
+    """The rule to report for a choice: usually `rule`, which selected the pools. But if `rule` selected a single pool
+    without a fallback, and that pool fell back to other lines, the pool's fallback rule is reported."""
     if len(pools) == 1 and rule not in FALLBACK_TO_OTHER_LINES and pools[0].rule in FALLBACK_TO_OTHER_LINES:
         return pools[0].rule
     return rule

@@ -1,9 +1,10 @@
-"""Sorts the clients of an access domain into groups that no change of health can separate.
+"""Sorts the clients of an access domain into groups whose clients get the same answer, whichever addresses are down.
 
 The groups follow from the configuration alone, so they stay the same in a failure. They are needed twice:
 
-- A client subnet scope never contains two groups, even while they get the same answer. Some resolvers refresh an answer
-  by querying for the whole scope. All clients in the scope would then keep the answer for its first address.
+- A client subnet scope never spans two groups, even while both get the same answer. Some resolvers refresh an answer by
+  querying for the whole scope. After a failure, all clients in the scope would then get the answer for the scope's
+  first address.
 - Queries are counted by the lines that decide, so that a forecast knows how many would move.
 """
 
@@ -45,7 +46,8 @@ class LineUse:
 
     @classmethod
     def of(cls, domain: AccessDomain, config: Config, locations: LocationLines) -> LineUse:
-        """The line use of an access domain. `locations` is from `location_lines`, the same for all access domains."""
+        """How an access domain uses lines. `locations` comes from `location_lines`; the caller computes it once for all
+        access domains."""
         lists: list[MemberLines] = []
         if find_policy(domain.policy).by_line:
             lists.append(tuple([ref.lines for ref in domain.pools]))
@@ -62,7 +64,8 @@ class LineUse:
         return frozenset(self._locations_on).union(*self._members_on)
 
     def group_of(self, client_lines: Sequence[str]) -> Hashable:
-        """A key that is equal for clients that always get the same answer. The most specific line comes first."""
+        """A key that is equal for clients that always get the same answer. `client_lines` are the lines of a client,
+        the most specific first."""
         candidates = tuple(
             self._candidates(members_on, client_lines)
             for members, members_on in zip(self.lists, self._members_on, strict=True)
@@ -78,7 +81,7 @@ class LineUse:
         deciding.append(_best_line(self._locations_on, client_lines) or DEFAULT)
         counted: list[str] = []
         for line in deciding:
-            is_implied = line == DEFAULT or any(line in (known, *ancestors(known)) for known in counted)
+            is_implied = line == DEFAULT or any(line in (earlier, *ancestors(earlier)) for earlier in counted)
             if not is_implied:
                 counted.append(line)
         return combine(counted[:MAX_COUNTED_LINES]) or DEFAULT
@@ -93,7 +96,7 @@ class LineUse:
         return dict(self.locations)
 
     def _candidates(self, members_on: dict[str, frozenset[int]], client_lines: Sequence[str]) -> Hashable:
-        """The members that the client gets first, then those that replace them."""
+        """The members that the client gets first, followed by the members that replace them if they are down."""
         best = _best_line(members_on, client_lines)
         if best is None:
             return ()

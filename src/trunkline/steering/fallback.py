@@ -21,18 +21,20 @@ def fallback_choice(domain: AccessDomain, pools: Members, config: Config) -> Cho
     """The choice for all clients. `pools` are those with an enabled address, ordered by serial."""
     match domain.all_down:
         case "servfail":  # resolvers then try another name server, or answer with stale data (RFC 8767)
-            return Choice(Draw.FAIL, (), None, "servfail", (NOTHING_AVAILABLE, Reason("servfail")))
+            steps = NOTHING_AVAILABLE, Reason("servfail")
+            return Choice(Draw.FAIL, pools=(), line=None, rule="servfail", steps=steps)
         case "empty":  # clients then use the other IP version
-            return Choice(Draw.EMPTY, (), None, "empty", (NOTHING_AVAILABLE, Reason("empty_answer")))
+            steps = NOTHING_AVAILABLE, Reason("empty_answer")
+            return Choice(Draw.EMPTY, pools=(), line=None, rule="empty", steps=steps)
         case "records":
-            return _configured_records(domain)
+            return _all_down_records(domain)
         case _:
             return _whole_pool(domain, pools, config)
 
 
-def as_last_available(domain: AccessDomain, config: Config) -> Availability | None:
-    """The availability at the last time that an address was available. None if that is not stored, or if none of the
-    stored addresses may serve now."""
+def last_good_availability(domain: AccessDomain, config: Config) -> Availability | None:
+    """The availability in which exactly the stored `last_good` addresses are up, unless an operator has taken them out
+    since. None if no addresses are stored, or if they make no pool available now."""
     stored = config.last_good.get(domain.key)
     if stored is None:
         return None
@@ -40,15 +42,16 @@ def as_last_available(domain: AccessDomain, config: Config) -> Availability | No
     pools = [config.pools[ref.pool] for ref in domain.pools]
     names = {ref.address for pool in pools for ref in pool.addresses}
     addresses = {name: WAS_UP if name in good else WAS_DOWN for name in names}
-    earlier = Availability(addresses, {pool.name: pool_status(pool, config, addresses) for pool in pools})
-    return earlier if any(status.available for status in earlier.pools.values()) else None
+    availability = Availability(addresses, {pool.name: pool_status(pool, config, addresses) for pool in pools})
+    return availability if any(status.available for status in availability.pools.values()) else None
 
 
-def _configured_records(domain: AccessDomain) -> Choice:
+def _all_down_records(domain: AccessDomain) -> Choice:
     """The records in `all_down_records`."""
-    addresses = tuple(ChosenAddress("", record, 1) for record in domain.all_down_records)
-    pool = ChosenPool("", 1, Draw.ROTATE, addresses, ())
-    return Choice(Draw.ALL, (pool,), None, "given_records", (NOTHING_AVAILABLE, Reason("given_records")))
+    addresses = tuple(ChosenAddress(name="", endpoint=record, weight=1) for record in domain.all_down_records)
+    pool = ChosenPool(name="", weight=1, draw=Draw.ROTATE, addresses=addresses, steps=())
+    steps = NOTHING_AVAILABLE, Reason("given_records")
+    return Choice(Draw.ALL, pools=(pool,), line=None, rule="given_records", steps=steps)
 
 
 def _whole_pool(domain: AccessDomain, pools: Members, config: Config) -> Choice:
@@ -61,10 +64,10 @@ def _whole_pool(domain: AccessDomain, pools: Members, config: Config) -> Choice:
     if default_pools and find_policy(domain.policy).by_line:
         pool = default_pools[0]
         steps = NOTHING_AVAILABLE, Reason("default_line"), selected(pool)
-        return Choice(Draw.ALL, (_all_addresses(pool, config),), None, "F2", steps)
+        return Choice(Draw.ALL, pools=(_all_addresses(pool, config),), line=None, rule="F2", steps=steps)
     pool = pools[0]
-    step = Reason("first_pool", name=pool.name)
-    return Choice(Draw.ALL, (_all_addresses(pool, config),), None, "F3", (NOTHING_AVAILABLE, step))
+    first_pool_steps = NOTHING_AVAILABLE, Reason("first_pool", name=pool.name)
+    return Choice(Draw.ALL, pools=(_all_addresses(pool, config),), line=None, rule="F3", steps=first_pool_steps)
 
 
 def _all_addresses(pool: Member, config: Config) -> ChosenPool:

@@ -23,25 +23,25 @@ def documents_to_store(
 ) -> tuple[list[Document], list[Key]]:
     """The active members and last good addresses to write for the access domains `keys`, and the keys to delete.
 
-    With `tidy`, unused objects are deleted, whichever access domain they belong to. This is only needed after a change
-    of the configuration.
+    With `tidy`, the result includes the keys of all stored objects that are no longer needed, even if they belong to
+    other access domains. Objects only become needless through a change of the configuration.
 
     A member counts if it is available on any line: a fault on one line must not move the clients on others.
     """
     existing = (config.access_domains[key] for key in keys if key in config.access_domains)
     domains = [domain for domain in existing if domain.enabled]
-    wanted: dict[Key, Document] = {}
+    wanted_documents: dict[Key, Document] = {}
     for owner, members in _lists(domains, config, availability):
         if active := _next_active(owner, members, config):
-            wanted[active.kind, active.key] = active
+            wanted_documents[active.kind, active.key] = active
     for domain in domains:
         if domain.all_down != "last_good":
             continue
         if addresses := _available_addresses(domain, config, availability):
             last_good = LastGood(name=domain.key, addresses=addresses)
-            wanted[last_good.kind, last_good.key] = last_good
-    put = [document for key, document in wanted.items() if document != config.documents.get(key)]
-    deleted = [key for key in _obsolete(config) if key not in wanted] if tidy else []
+            wanted_documents[last_good.kind, last_good.key] = last_good
+    put = [document for key, document in wanted_documents.items() if document != config.documents.get(key)]
+    deleted = [key for key in _obsolete(config) if key not in wanted_documents] if tidy else []
     return put, deleted
 
 
@@ -84,8 +84,8 @@ def _available_addresses(domain: AccessDomain, config: Config, availability: Ava
 
 
 def _obsolete(config: Config) -> Iterator[Key]:
-    """The stored objects whose access domain or pool is deleted, disabled or no longer needs them, and active members
-    that were removed from their list."""
+    """The keys of the stored objects to delete. An object is obsolete if its access domain or pool is deleted, disabled
+    or no longer needs it. An active member is also obsolete if it was removed from its list."""
     owners: Mapping[str, Mapping[str, Owner]] = {AccessDomain.kind: config.access_domains, Pool.kind: config.pools}
     for name, active in config.active_members.items():
         kind, _, key = name.partition(" ")

@@ -25,22 +25,25 @@ from trunkline.policies.policy import Member
 from trunkline.steering.choose import CandidateList, Owner, address_members, pool_members, ranking_of
 
 GAIN_SHARE = 0.2
-"""A gain is clear if it is at least this share of the slower time, and at least GAIN_SECONDS."""
+"""A gain is the time by which one member is faster than another. It is clear if it is at least this share of the slower
+member's time, and at least GAIN_SECONDS."""
 
 GAIN_SECONDS = 0.010
 
 MIN_GAIN_DURATION = 300.0
-"""Seconds for which a gain must be clear."""
+"""Seconds for which a gain must stay clear before it changes an order."""
 
 Times = Callable[[str], Mapping[str, float]]
 """The seconds that checks of an address take, by location; infinite where they get no response."""
 
 Reaches = Callable[[str, str], bool]
-"""Whether the locations on a line find an address up, even if health is not judged by line."""
+"""Takes an address and a line. Says whether the locations on that line find the address up, even if health is not
+judged by line."""
 
 
 class Gain(NamedTuple):
-    """A finding on a line that must last before it changes an order: usually that one member is faster than another."""
+    """A finding about a line that changes the line's order only after it has lasted for MIN_GAIN_DURATION. Usually the
+    finding is that one member is faster than another."""
 
     kind: str
     line: str
@@ -52,18 +55,16 @@ class Gain(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Measurement:
-    """The present time of a member for a client.
-
-    line        the line whose locations measure it; None if all do
-    seconds     None if it has no time
-    is_reached  whether these locations reach it
-    faster_for  the seconds for which it has been clearly faster than the member in use; None if it is not
-    """
+    """The present response time of a member, as it applies to a client."""
 
     line: str | None
+    """The line whose locations measure the time; None if the times of all locations count."""
     seconds: float | None
+    """The response time; None if none has been measured."""
     is_reached: bool
+    """Whether the measuring locations reach the member."""
     faster_for: float | None
+    """For how many seconds the member has been clearly faster than the active member; None if it is not faster."""
 
 
 def ranked_lists(config: Config) -> list[Owner]:
@@ -153,8 +154,8 @@ class Ranker:
         return tuple(order for _, order in distinct_orders)
 
     def _loses_order(self, owner: Owner, line: str, *, has_order: bool) -> bool:
-        """Whether a line is silent, and so gets no order. A short silence, such as a restart of the agent, changes no
-        answer, so an existing order stays for as long as a gain must last."""
+        """Whether a line gets no order because its locations report no times. An existing order is dropped only after
+        MIN_GAIN_DURATION, so that a short silence, such as a restart of the agent, changes no answer."""
         if not self._is_silent(owner, line):
             return False
         return not has_order or self._note(Gain(owner.kind, line))
@@ -201,8 +202,11 @@ class Ranker:
         return LineOrder(line=line, members=tuple(measured), active=measured[0])
 
     def _unreached(self, members: Sequence[Member], line: str) -> set[str]:
-        """The available members that the line does not reach: it reaches at most half of the addresses that it would
-        get from them. Empty if that applies to all members, because the line's locations may then be cut off."""
+        """The available members that the line does not reach. A member is unreached if the line's locations reach at
+        most half of the addresses that clients on the line would get from it.
+
+        Empty if all members are unreached, because the line's locations may then be cut off themselves.
+        """
         available = [member for member in members if member.available]
         unreached = set()
         for member in available:
@@ -213,7 +217,7 @@ class Ranker:
         return unreached if len(unreached) < len(available) else set()
 
     def _is_silent(self, owner: Owner, line: str) -> bool:
-        """Whether only locations on other lines have times of the members."""
+        """Whether the locations on this line report no times for the members, while other locations do."""
         locations = self._locations_on.get(line)
         if locations is None:
             return False
@@ -234,7 +238,7 @@ class Ranker:
         return {location for address in addresses for location in self.times(address)}
 
     def _note(self, gain: Gain) -> bool:
-        """Records that a gain is clear now. Returns whether it has been for long enough."""
+        """Records that a gain is clear now. Returns whether it has been clear for MIN_GAIN_DURATION."""
         since = self.before.get(gain, self.now)
         self.gains[gain] = since
         return self.now - since >= MIN_GAIN_DURATION
@@ -271,7 +275,8 @@ class Ranker:
         return median(times[location] for location in deciding)
 
     def _is_awaited(self, member: Member, line: str) -> bool:
-        """Whether a member lacks a time from the line itself, although locations on that line check it."""
+        """Whether a time for this member is still to come: it is checked, but no location has reported a time yet, or
+        none of the locations on this line that check it has."""
         on_line = self._locations_on.get(line, frozenset())
         for name in self._addresses(member.kind, member.name, line):
             monitor_refs = self.config.addresses[name].monitors

@@ -54,12 +54,15 @@ def client_network(client: str) -> Network:
 
 def winner(network: Network, kind: Kind, members: Sequence[Weighted]) -> Weighted:
     """The member that a network gets."""
-    number = int(network.network_address) >> (network.max_prefixlen - network.prefixlen)
-    network_hash = _mix(1 << network.prefixlen | number)
+    prefix_bits = int(network.network_address) >> (network.max_prefixlen - network.prefixlen)
+    length_marker = 1 << network.prefixlen  # keeps IPv4 and IPv6 networks with the same bits apart
+    network_hash = _mix(length_marker | prefix_bits)
 
     def rank(member: Weighted) -> tuple[int, int]:
         key = member_key(kind, member.name)
-        return _time(network_hash * key & _64_BITS) * (_SCALE_OF_WEIGHT_1 // member.weight), key
+        member_hash = (network_hash * key) & _64_BITS
+        scale = _SCALE_OF_WEIGHT_1 // member.weight
+        return _time(member_hash) * scale, key
 
     return min(members, key=rank)
 
@@ -72,9 +75,10 @@ def _mix(number: int) -> int:
 
 
 def _time(member_hash: int) -> int:
-    """About `-log2(1 - x)`, where x is the hash as a fraction of 1. It is a straight line within each segment."""
-    segment = member_hash >> 56
-    position = member_hash >> 40 & 0xFFFF
+    """The member's time in a race that the lowest time wins: about `-log2(1 - x)`, where x is the hash as a fraction
+    of 1. The curve is divided into 256 segments, and approximated by a straight line within each."""
+    segment = member_hash >> 56  # the highest 8 bits
+    position = (member_hash >> 40) & 0xFFFF  # the next 16 bits: the position within the segment
     start = _time_at(segment)
     increase = _time_at(segment + 1) - start
     return (start << _FRACTION_BITS) + increase * position
