@@ -20,7 +20,7 @@ RESEND_WINDOW = 3600.0
 """Undelivered alerts are sent after a restart if they are not older than this many seconds."""
 
 MAX_REMEMBERED_ALERTS = 100_000
-"""Maximum number of remembered alerts that were already sent."""
+"""The maximum number of sent alerts that are remembered, so that they are not sent twice."""
 
 HOLD_TIME = 60.0
 """Seconds for which a node keeps alerts that another node should send."""
@@ -32,7 +32,8 @@ ALL_NODES = "all"
 """Replaces the node's name in an alert about a problem that several nodes share. Only one node sends such an alert."""
 
 SHARED_PROBLEM_SPREAD = 10.0
-"""Seconds within which all nodes notice a shared problem: the former sender may have sent its alert earlier."""
+"""Seconds within which all nodes notice a shared problem. So the former sender's alert about the same problem may be
+this much older than the alert that this node has kept."""
 
 AlertId = tuple[float, str, str, str]
 """Identifies an alert before it has a number in the log: time, kind, key and event."""
@@ -109,7 +110,7 @@ class AlertSender:
 
 
 async def logged_alerts(store: Store, since: float) -> Sequence[Alert]:
-    """The alerts in the log since that time, oldest first."""
+    """The alerts that were logged after `since` (seconds since the epoch), oldest first."""
     alerts = [alert_of(entry) async for entry in _entries_since(store, ALERT, since)]
     alerts.reverse()
     return alerts
@@ -126,17 +127,17 @@ def _not_reached(
 
     `delivered` has the titles of the channels that were reached, by alert number and group.
     """
-    remaining = []
+    unreached_groups = []
     for name in alert.groups:
         group = groups.get(name)
         if group is None:
             continue
         titles = delivered.get((alert.number, group.name), ())
-        reached = {url_of(channel) for channel in group.channels if title_of(channel) in titles}
-        channels = tuple(channel for channel in group.channels if url_of(channel) not in reached)
+        reached_urls = {url_of(channel) for channel in group.channels if title_of(channel) in titles}
+        channels = tuple(channel for channel in group.channels if url_of(channel) not in reached_urls)
         if channels:
-            remaining.append(group.model_copy(update={"channels": channels}))
-    return remaining
+            unreached_groups.append(group.model_copy(update={"channels": channels}))
+    return unreached_groups
 
 
 async def _entries_since(store: Store, name: str, since: float) -> AsyncIterator[LogEntry]:

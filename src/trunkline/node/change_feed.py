@@ -36,12 +36,13 @@ class ChangeFeed:
         task.add_done_callback(self._notifying.discard)
 
     def since(self, count: int) -> Set[Key] | None:
-        """The documents whose status may have changed since `self.count` was `count`; None stands for all documents."""
-        missed = self.count - count
-        if not 0 <= missed <= len(self._recent):
+        """The documents whose status may have changed since `self.count` had the value `count`. None means that any
+        document may have changed."""
+        missed_count = self.count - count
+        if not 0 <= missed_count <= len(self._recent):
             return None
         keys: set[Key] = set()
-        for touched in islice(reversed(self._recent), missed):
+        for touched in islice(reversed(self._recent), missed_count):
             if touched is None:
                 return None
             keys |= touched

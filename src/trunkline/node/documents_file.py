@@ -75,7 +75,7 @@ class DocumentsFile:
             # A small write is appended at once, while the store still has it in memory. Later it would be read again.
             run = asyncio.to_thread if len(written.changes) <= MAX_OBJECTS_IN_LOOP else in_background
             await run(self._append, written)
-            del written  # it may be large
+            del written  # frees a write that may be large, instead of keeping it until the next one arrives
             if self._journal.is_too_large:
                 self._is_outdated = True
                 return
@@ -84,8 +84,8 @@ class DocumentsFile:
         self._journal.append((_row(change, written.revision) for change in written.changes), written.revision)
 
     def complete(self, config: Config) -> None:
-        """Saves these documents if the file lacks some of their writes, as it does when the store fails before `follow`
-        has read them. Those writes were acknowledged, and `config` may be their only copy."""
+        """Saves `config` if the file has an older revision. That happens when the store fails before `follow` has read
+        the last writes. Those writes were acknowledged, and `config` may be their only copy."""
         if (self._journal.last() or 0) >= config.revision:
             return
         rows = ((*key, config.revisions[key], body_of(document)) for key, document in config.documents.items())
@@ -114,6 +114,7 @@ class DocumentsFile:
 
 
 def _row(change: StoredChange, revision: Revision) -> Row:
+    """The journal row for a change: the whole document, or a row of the kind REPLACED if the change has a diff."""
     diff = diff_of(change)
     if diff is None:
         return change.kind, change.key, revision, change.after

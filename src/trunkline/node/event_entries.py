@@ -22,13 +22,14 @@ from trunkline.results.logs import DeliveryResult
 from trunkline.store.contract import ALERT, DELIVERY, STATUS, SWITCH, LogEntry
 
 MAX_WAITING_PUBLICATIONS = 1000
-"""Publications that may wait. Above this, the oldest are combined: only their last statuses and their alerts remain."""
+"""The maximum number of publications in the queue. Above it, the oldest publications are merged: the last status of
+each subject and the alerts are kept, but only the changed answers of the later publication."""
 
 MAX_ROWS = 100_000
-"""Log entries that may wait. Above this, the oldest publications are combined too."""
+"""The maximum number of log entries in the queue. Above it, the oldest publications are merged in the same way."""
 
 MAX_ALERTS = 10_000
-"""Alerts that are kept when publications are combined."""
+"""The maximum number of alerts that are kept when publications are merged. The oldest alerts are dropped."""
 
 ROWS_AT_ONCE = 10_000
 """Maximum number of log entries that are written together, unless a single publication has more."""
@@ -75,7 +76,7 @@ class PendingQueue:
         self._shrink_to_limits()
 
     def take(self) -> list[PendingEvents]:
-        """Removes and returns the oldest events, with at most ROWS_AT_ONCE entries."""
+        """Removes and returns the oldest publications: as many as fit into ROWS_AT_ONCE entries, but at least one."""
         taken: list[PendingEvents] = []
         rows = 0
         while self._waiting and (not taken or rows + self._waiting[0].rows <= ROWS_AT_ONCE):
@@ -97,13 +98,14 @@ class PendingQueue:
 
 
 def entries_of(publications: Sequence[PendingEvents], logged: Statuses) -> tuple[list[LogEntry], Statuses]:
-    """The log entries to write, alerts first, and the statuses in them. `logged` are the last statuses in the log."""
+    """Returns the log entries to write, alerts first, and the statuses that these entries record. `logged` has the last
+    status of each subject that is already in the log."""
     entries = [alert_entry(alert) for events in publications for alert in events.alerts]
     written: Statuses = {}
     for events in publications:
-        new = not_logged(events.statuses, ChainMap(written, logged))
-        written |= new
-        entries += (status_entry(subject, status) for subject, status in new.items())
+        new_statuses = not_logged(events.statuses, ChainMap(written, logged))
+        written |= new_statuses
+        entries += (status_entry(subject, status) for subject, status in new_statuses.items())
         entries += (switch_entry(events.at, change) for change in events.switches)
         if events.switches:
             entries.append(moment_entry(events.at, events.switches))
@@ -119,14 +121,14 @@ def _status(entry: LogEntry) -> StatusRecord:
     body = entry.body
     status = read_status(entry.body)
     return StatusRecord(
-        status.health,
-        status.available,
-        body["enabled"],
-        status.reason,
-        body.get("held", False),
-        entry.at,
-        body.get("planned", False),
-        status.lines,
+        health=status.health,
+        available=status.available,
+        enabled=body["enabled"],
+        reason=status.reason,
+        held=body.get("held", False),
+        at=entry.at,
+        planned=body.get("planned", False),
+        lines=status.lines,
     )
 
 

@@ -69,6 +69,7 @@ class EventLog:
         """The codes of problems for which no alert was sent."""
         self._node_alerts = NodeAlerts(self._alert_of_node, problem_delay)
         self._without_alerts: deque[tuple[PendingEvents, Sequence[StatusChange], Situation]] = deque()
+        """The publications whose alerts have not been created yet, oldest first."""
         self._gate = Gate()
         self._using_gate = asyncio.Lock()
         self._gate_timer: asyncio.TimerHandle | None = None
@@ -119,7 +120,7 @@ class EventLog:
                 await asyncio.to_thread(self._gate.restore, alerts, logged, since, self._config())
         await self._catch_up(logged)
         await self._alerts.resend(store, alerts, since)
-        del alerts
+        del alerts  # frees the list, because this method never returns
         while True:
             self._due.clear()
             while self._pending or self._delivered:
@@ -164,7 +165,8 @@ class EventLog:
     def _alert_of_node(self, event: Event, problem: NodeProblem) -> None:
         config = self._config()
         now = time.time()
-        newest = next((present for present in self._problems.present if present.code == problem.code), problem)
+        same_code = (current for current in self._problems.present if current.code == problem.code)
+        newest = next(same_code, problem)  # the reason may have changed while the alert was delayed
         if self._is_left_out(event, newest):
             return
         key = ALL_NODES if problem.code in SHARED else self._node
@@ -172,7 +174,8 @@ class EventLog:
         self._send(PendingEvents(now, alerts=[alert]))
 
     def _is_left_out(self, event: Event, problem: NodeProblem) -> bool:
-        """Whether to send no alert for this event, because another node sends an alert about its cause."""
+        """Whether to send no alert for this event, because another node sends an alert about its cause. If the alert
+        about a problem was left out, the alert about its end is left out too."""
         if event is Event.NODE_PROBLEM and problem.reason.codes & PRIMARY_GONE:
             self._left_out.add(problem.code)
             return True
@@ -219,11 +222,11 @@ class EventLog:
         return True
 
     def _delivery_entries(self, delivered: Iterable[tuple[float, DeliveryResult]]) -> Iterator[LogEntry]:
-        """The log entries of delivery results; their alerts are logged already. A result is ignored if its alert was
-        dropped from the full queue."""
+        """The log entries for delivery results. The alerts that they refer to are already in the log, unless an alert
+        was dropped from the full queue; its results are then ignored."""
         for at, outcome in delivered:
             number = self._numbers.get(outcome.alert, outcome.alert)
-            if number >= 0:  # otherwise it is still the temporary number
+            if number >= 0:  # temporary numbers are negative: such an alert was never logged
                 yield delivery_entry(at, outcome, number)
 
     def _remember_numbers(self, alerts: Iterable[Alert], numbers: Iterable[int]) -> None:

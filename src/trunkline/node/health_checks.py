@@ -25,7 +25,7 @@ MIN_CLOCK_STEP = 0.5
 
 
 News = Report | HostNews
-"""What nodes pass on to each other."""
+"""What nodes pass on to each other: reports of health checks, and results of host lookups."""
 
 
 class _ChangedTasks(NamedTuple):
@@ -37,13 +37,14 @@ class _ChangedTasks(NamedTuple):
 
 
 class _Basis(NamedTuple):
-    """What the tasks follow from."""
+    """The documents and resolutions that the health tasks are derived from."""
 
     config: Config
     resolutions: Resolutions
 
 
 def _compare(before: _Basis | None, after: _Basis, location: str) -> _ChangedTasks:
+    """The tasks of the addresses that differ between `before` and `after`; all tasks if `before` is None."""
     names = None
     former = None
     if before:
@@ -54,7 +55,7 @@ def _compare(before: _Basis | None, after: _Basis, location: str) -> _ChangedTas
 
 
 def _with_other_ips(before: _Basis, after: _Basis) -> list[str]:
-    """The monitored addresses whose hosts may resolve to other IP addresses."""
+    """The names of the monitored addresses whose hosts may have other IP addresses in `after` than in `before`."""
     hosts = after.resolutions.changed_since(before.resolutions)
     return [name for name in after.config.addresses_with(hosts) if after.config.addresses[name].monitors]
 
@@ -142,7 +143,7 @@ class HealthChecks:
             listener(news)
 
     def now(self) -> float:
-        """The time in seconds since the epoch. If the clock was set, the times in the reports are adjusted first."""
+        """The time in seconds since the epoch. If the clock has jumped, the times in all reports are shifted first."""
         now = time.time()
         offset = now - time.monotonic()
         step = offset - self._clock_offset
@@ -186,8 +187,8 @@ class HealthChecks:
     def _earlier_reports(self, config: Config) -> list[Report]:
         """The loaded reports of other locations, with new expiry times.
 
-        Without these reports, the first location to report after a start would decide alone. A report that had expired
-        before the last check of its task stays expired: its location was silent.
+        Without these reports, the first location to report after a start would decide alone. A report stays expired if
+        it had expired before the latest check of its task at any location, because its location was already silent.
         """
         loaded = self._loaded_reports
         self._loaded_reports = ()

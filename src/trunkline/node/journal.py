@@ -26,7 +26,7 @@ LINES_PER_WRITE = 1000
 """Lines that are written together. Encoding all lines at once may take much memory."""
 
 SPARE_BYTES = 1 << 20
-"""A journal is too large if it has more than twice the size of its rows, plus this many bytes."""
+"""A journal is too large if it has grown to more than twice its size when last written whole, plus this many bytes."""
 
 _TAIL_BYTES = 32
 """The end marker of the last group is within this many bytes of the end of the file."""
@@ -50,19 +50,20 @@ class Journal:
         return self._whole_size is not None and self.path.stat().st_size > 2 * self._whole_size + SPARE_BYTES
 
     def begin(self) -> None:
-        """Call this before collecting the rows for the next `write`, which keeps all groups appended from now on."""
+        """Call this before collecting the rows for the next `write`. Groups that are appended in the meantime are then
+        copied into the new file, so that `write` does not lose them."""
         with self._lock:
             self._appended_since_begin = []
 
     def write(self, rows: Iterable[Row], end: object) -> None:
         """Replaces the whole content atomically. If this raises OSError, the file still has its old content."""
-        new = write_beside(self.path, _lines(rows, end))
+        new_file = write_beside(self.path, _lines(rows, end))
         with self._lock:
             if self._appended_since_begin:
-                append(new, b"".join(self._appended_since_begin), sync=False)
+                append(new_file, b"".join(self._appended_since_begin), sync=False)
             self._appended_since_begin = None
-            self._whole_size = new.stat().st_size
-            new.replace(self.path)
+            self._whole_size = new_file.stat().st_size
+            new_file.replace(self.path)
 
     def append(self, rows: Iterable[Row], end: object, *, sync: bool = True) -> None:
         """Appends a group. Without `sync` the group survives a killed process, but not a power failure."""
@@ -134,12 +135,12 @@ def write_whole(path: Path, content: bytes | Iterable[bytes]) -> None:
 
 
 def write_beside(path: Path, content: bytes | Iterable[bytes]) -> Path:
-    """Writes a new file next to this one, with fsync. If the disk is full, a partial file is deleted, so that it does
-    not take space from the store."""
+    """Writes `content` with fsync to a temporary file next to `path`, and returns the path of that file. If the disk is
+    full, the partial file is deleted, so that it does not take space from the store."""
     beside = path.with_suffix(".new")
     try:
-        with open(beside, "wb", opener=_private) as file:
-            os.fchmod(file.fileno(), PRIVATE_MODE)  # it may be left over from a crash
+        with open(beside, "wb", opener=_open_private) as file:
+            os.fchmod(file.fileno(), PRIVATE_MODE)  # a file that a crash left behind may have another mode
             _write(file.fileno(), content)
     except OSError:
         beside.unlink(missing_ok=True)
@@ -152,7 +153,7 @@ def append(path: Path, content: bytes | Iterable[bytes], *, sync: bool = True) -
 
     After a crash the file may end with a partial write, which its reader has to detect.
     """
-    with open(path, "ab", opener=_private) as file:
+    with open(path, "ab", opener=_open_private) as file:
         size = file.tell()
         try:
             _write(file.fileno(), content, sync=sync)
@@ -161,16 +162,16 @@ def append(path: Path, content: bytes | Iterable[bytes], *, sync: bool = True) -
             raise
 
 
-def _private(path: str, flags: int) -> int:
+def _open_private(path: str, flags: int) -> int:
     return os.open(path, flags, PRIVATE_MODE)
 
 
 def _write(file: int, content: bytes | Iterable[bytes], *, sync: bool = True) -> None:
     parts = [content] if isinstance(content, bytes) else content
     for part in parts:
-        rest = memoryview(part)
-        while rest:
-            written = os.write(file, rest)
-            rest = rest[written:]
+        unwritten = memoryview(part)
+        while unwritten:
+            written = os.write(file, unwritten)
+            unwritten = unwritten[written:]
     if sync:
         os.fsync(file)

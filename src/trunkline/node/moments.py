@@ -14,7 +14,7 @@ from trunkline.results.answers import AnswerChange
 from trunkline.store.contract import MOMENT, LogEntry
 
 MAX_GROUPS = 100
-"""Groups of changes that are kept for one moment: those with the most access domains."""
+"""The maximum number of groups of changes that are kept for one moment. The largest groups are kept."""
 
 
 def moment_entry(at: float, changes: Sequence[AnswerChange]) -> LogEntry:

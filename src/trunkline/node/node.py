@@ -10,8 +10,8 @@ A report has the result of health checks at one location. A verdict combines the
 StoreSession and PublishLoop do not wait for each other: without a store, the node continues to check and to answer with
 the last documents that it knows.
 
-After a start, a new snapshot is published when every monitored address has been checked once. Until then the last
-snapshot answers, if it is on disk with the state of the health checks.
+After a start, a new snapshot is published when every monitored address has been checked once. Until then the engine
+answers from the last snapshot, provided that it was saved to disk together with the state of the health checks.
 """
 
 from __future__ import annotations
@@ -87,10 +87,10 @@ class Node:
     """Connects the parts of a node and runs them. Use it only in the event loop's thread.
 
     saved        the file of the last snapshot; the node keeps its other files next to it
-    takes_over   this process takes over from one that still answers, so it must not start without the store
-    answering    the engine already answers with the last snapshot, which is current
+    takes_over   this process replaces an old process that still answers, so it must not start without the store
+    answering    the engine already answers from the saved snapshot, and that snapshot is up to date
     is_restored  the store comes from a backup
-    resolve      looks up flattened hosts; only IP addresses in `destinations` are used
+    resolve      looks up flattened hosts; IP addresses that `destinations` does not allow are ignored
     """
 
     def __init__(
@@ -120,7 +120,7 @@ class Node:
         self.trusted_proxies: tuple[str, ...] = ()
         """The networks that may send to `dns_proxy`."""
         self.known_addresses: Sequence[str] = ()
-        """The addresses from which other name servers accept NOTIFY and transfer requests; empty: any."""
+        """The addresses from which other name servers accept NOTIFY and transfer requests; empty if any will do."""
         self.problems = Problems(self._problem_changed)
         """What does not work now."""
         self._changes = ChangeFeed()
@@ -161,7 +161,7 @@ class Node:
         self._restart_state = RestartState(
             saved, self.publisher, self._checks, self.hosts, line_tables, self.problems, self._owns_state_folder
         )
-        """What the next process needs to continue."""
+        """Saves and loads the state that the next process needs to continue."""
         self.token_uses = self._restart_state.token_uses
         """When each token was last used at this node."""
         self._answers_from_start = answering
@@ -361,19 +361,22 @@ class Node:
         return self._changes.count
 
     def changed_since(self, changes: int) -> Set[Key] | None:
-        """The addresses, pools and access domains whose status may have changed since then; None stands for all."""
+        """The addresses, pools and access domains whose status may have changed since the property `changes` had this
+        value. None means that any of them may have changed."""
         return self._changes.since(changes)
 
     @property
     def asked_at(self) -> tuple[str, int]:
         """The address and port at which this machine can query this node."""
         host, port = self.dns[0]
-        return {"0.0.0.0": "127.0.0.1", "::": "::1"}.get(host, host), port
+        loopback_for_wildcard = {"0.0.0.0": "127.0.0.1", "::": "::1"}
+        return loopback_for_wildcard.get(host, host), port
 
     # Writing, and waiting for changes
 
     async def write(self, edits: Sequence[Edit], reason: str, by: str = SYSTEM_USER) -> int:
-        """Writes documents that need no checks, and returns the revision when `config` has it. Hold `writing`."""
+        """Writes documents without validating them. Returns the new revision as soon as `config` includes the write.
+        The caller must hold the lock `writing`."""
         revision = await self.documents.write_unchecked(edits, reason, by)
         await self.wait_for_revision(revision, published=False)
         return revision
@@ -389,8 +392,8 @@ class Node:
         return self.answers_by(revision)
 
     async def wait_until_answered(self, revision: int, within: float) -> bool:
-        """Waits until this node answers with that revision, also while other nodes have to apply it first. Returns
-        False after `within` seconds."""
+        """Waits until this node answers from that revision. Unlike `wait_for_revision`, it keeps waiting while other
+        nodes have to apply the revision first. Returns False after `within` seconds."""
         return await self._changes.until(lambda: self.answers_by(revision), within)
 
     def answers_by(self, revision: int) -> bool:
@@ -415,7 +418,7 @@ class Node:
         return await self._changes.until(lambda: self.publisher.compiled.config is wanted, within)
 
     async def wait_for_change(self, since: int, within: float) -> bool:
-        """Waits until `changes` is no longer `since`. Returns False after `within` seconds."""
+        """Waits until the counter `changes` differs from `since`. Returns False after `within` seconds."""
         return await self._changes.until(lambda: self.changes != since, within)
 
     async def notify_change(self, touched: Set[Key] | None = None) -> None:
@@ -441,7 +444,8 @@ class Node:
         self.loops.cluster.earliest_clock = earliest
 
     def release_alerts(self, after: float) -> None:
-        """Sends the alerts that this node had left to the former sender, for events later than `after`."""
+        """Called when this node becomes the sender of alerts. Sends the alerts that it had left to the former sender,
+        if their events are later than `after`."""
         self._event_log.alerts.release(after)
 
     def send_status(self) -> None:
@@ -464,7 +468,7 @@ class Node:
         return self._publishing.answer_from_disk()
 
     async def store_opened(self, store: Store) -> None:
-        """Answers with the last snapshot until the documents are read, unless the store has newer documents."""
+        """Answers from the saved snapshot while the documents are being read, unless the store has newer documents."""
         self._saved_at_close = False
         self._opened_store = store
         revision = await store.revision()
@@ -493,14 +497,15 @@ class Node:
         """Publishes and saves all acknowledged writes, so that the next start can answer with them at once."""
         await self._publishing.finish()
         if self._publishing.published:
-            self._restart_state.file.due.set()  # with the current state of the checks
+            self._restart_state.file.due.set()  # save even if no answer has changed, to get the latest check results
         await self._restart_state.file.flush(always=True)
         await self.recorder.save(always=True)
         self._saved_at_close = True
         self.status_changed.set()
 
     async def _restore_answered_documents(self) -> None:
-        """Reads the documents that the last process answered with: newer ones may have to wait for other nodes."""
+        """Reads the documents that the last process answered from. In a staged rollout, this node keeps using them
+        while newer documents wait for other nodes."""
         state = self._restart_state.file.state
         store = self._opened_store
         if not (state and store and 0 < state.revision <= self.config.revision):

@@ -66,10 +66,12 @@ SHARED = frozenset(
 """Problems that several nodes have at the same time. Only one node sends the alert."""
 
 ALERT_DELAYS = {LOCATIONS_SILENT: 55.0}
-"""Seconds for which these problems must last before an alert is sent. The restart of an agent takes less."""
+"""Seconds for which these problems must last before an alert is sent. The delay is longer than a restart of
+an agent."""
 
 PRIMARY_GONE = frozenset({"node_silent", "node_unreachable"})
-"""Codes in the reason of a replica that cannot reach the primary. One node sends the alert that the primary is gone."""
+"""The reason codes with which a replica reports that it cannot reach the primary. Such problems cause no alert of their
+own, because one node already sends an alert that the primary is gone."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -117,14 +119,14 @@ class Problems:
 
     def report(self, code: str, reason: Reason, *, log_update: bool = True) -> None:
         """Adds a problem, or updates its reason. An update is logged unless `log_update` is False."""
-        known = self._known.get(code)
-        if known and known.reason == reason:
+        existing = self._known.get(code)
+        if existing and existing.reason == reason:
             return
-        problem = NodeProblem(code, reason, known.since if known else time.time())
+        problem = NodeProblem(code, reason, existing.since if existing else time.time())
         self._known[code] = problem
-        if known is None or log_update:
+        if existing is None or log_update:
             log.error(str(reason))
-        if known is None:
+        if existing is None:
             self._changed(problem, True)
 
     def note(self, code: str, reason: Reason | None) -> None:
@@ -137,14 +139,15 @@ class Problems:
     def note_about(self, code: str, subjects: Collection[str], reason: Reason) -> None:
         """Reports a problem of some addresses or locations, or its end if there are none.
 
-        Each further subject is logged and causes an alert: a problem that operators tolerate must not hide new ones.
+        Each time the problem spreads to a new subject, it is logged and causes an alert again. Otherwise a problem that
+        operators tolerate for one subject would hide the same problem for others.
         """
         if not subjects:
             self.clear(code)
             return
-        known = self._subjects.setdefault(code, set())
-        has_spread = bool(known) and not known.issuperset(subjects)
-        known.update(subjects)
+        known_subjects = self._subjects.setdefault(code, set())
+        has_spread = bool(known_subjects) and not known_subjects.issuperset(subjects)
+        known_subjects.update(subjects)
         self.report(code, reason, log_update=has_spread)
         if has_spread:
             self._changed(self._known[code], True)

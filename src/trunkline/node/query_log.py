@@ -57,5 +57,5 @@ def _question(sample: Sample) -> tuple[str | None, str | None]:
     if sample.question is None:
         return None, None
     wire, type_ = sample.question
-    name = dns.name.from_wire(wire, 0)[0].to_text(omit_final_dot=True)
-    return name, dns.rdatatype.to_text(dns.rdatatype.RdataType.make(type_))
+    name, _ = dns.name.from_wire(wire, 0)
+    return name.to_text(omit_final_dot=True), dns.rdatatype.to_text(dns.rdatatype.RdataType.make(type_))

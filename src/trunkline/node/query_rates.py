@@ -24,21 +24,23 @@ SAMPLE_INTERVAL = 10.0
 """Seconds between two samples. Old queries leave the window in steps of this length."""
 
 MAX_SAMPLE_AGE = 2.0
-"""Seconds for which a sample is new enough for readers."""
+"""A reader reuses the last sample if it is less than this many seconds old."""
 
 MAX_NAMES = 10_000
-"""Access domains that are followed: those with the most queries since the process started."""
+"""The maximum number of access domains that are followed, which means that their queries are counted by line. The
+access domains with the most queries since the process started are followed."""
 
 
 class Counted(NamedTuple):
-    """The queries of a period of `seconds`. `left_out` is the number for access domains that are not followed."""
+    """The queries in a period of `seconds`. `left_out` is the number of queries for access domains that are not
+    followed (see MAX_NAMES)."""
 
     seconds: float
     counts: Counts
     left_out: int
 
     def rate(self, queries: float) -> float:
-        """The rate per second of so many queries in this period."""
+        """Converts a number of queries in this period into queries per second."""
         return round(queries / self.seconds, 3) if self.seconds else 0.0
 
 
@@ -106,7 +108,7 @@ class QueryMeter:
             steps.popleft()
 
     def _new_queries(self, seconds: float) -> Counted:
-        """The queries since the last sample, which was taken so many seconds ago."""
+        """The queries since the last sample, which was taken `seconds` ago."""
         followed, unfollowed = self._engine.top_names(MAX_NAMES)
         counters: dict[SteeredKey, _Counters] = {}
         counts: dict[tuple[str, Lines], Sequence[int]] = {}
@@ -120,7 +122,8 @@ class QueryMeter:
                 key = before.key if before else f"{name_text(wire)}/{type_text(type_)}"
                 after = _Counters(key, times, _shared(tuple(by_line)), tuple(by_line.values()))
                 counters[wire, type_] = after
-                if before or not self._unfollowed:  # otherwise its earlier count is unknown
+                # A name that is new among the followed ones may have had queries before, unless all were followed.
+                if before or not self._unfollowed:
                     counts[key, after.lines] = _difference(before, after)
         total = unfollowed + sum(name.times for name in followed)
         left_out = 0
@@ -134,7 +137,8 @@ class QueryMeter:
 
 
 def _difference(before: _Counters | None, after: _Counters) -> Sequence[int]:
-    """The new queries by line. The engine counts from zero again when a name's lines change, or it was disabled."""
+    """The new queries on each line. If the name's lines have changed or the name was disabled in between, the engine
+    has restarted its counters from zero, so all queries in `after` are new."""
     if before is None or before.lines != after.lines:
         return after.queries
     gained = tuple(map(sub, after.queries, before.queries))

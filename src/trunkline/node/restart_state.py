@@ -41,7 +41,7 @@ class RestartState:
         self._hosts = hosts
         self._line_tables = line_tables
         self._newest = publisher.compiled.snapshot, SavedState(0, {})
-        """What to save. It is a single value because a thread may read it at any time."""
+        """The snapshot and the state to save. They are one tuple, so that the saving thread reads a matching pair."""
 
     def load(self, *, is_answering: bool) -> None:
         """Reads the state of the last process, and loads its snapshot unless the engine already answers with it."""

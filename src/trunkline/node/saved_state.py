@@ -25,7 +25,7 @@ from trunkline.results.checks import TaskState
 from trunkline.steering.brake import Frozen
 
 MAX_TOKENS = 1000
-"""Tokens whose last use is saved. The most recently used ones are kept."""
+"""The maximum number of tokens whose last use is saved. The most recently used tokens are kept."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,24 +38,22 @@ class TokenUse:
 
 @dataclass(frozen=True, slots=True)
 class SavedState:
-    """The state that belongs to a saved snapshot.
-
-    revision    the revision of its documents
-    table       the number of its line table
-    tallies     the state of this node's health checks
-    reports     the last reports of other locations
-    held        addresses whose earlier status answers still use, because the brake limits how many answers may change
-    token_uses  when and from where each token was last used
-    hosts       the last lookups of flattened hosts, and the offsets of serials
-    """
+    """The state that belongs to a saved snapshot."""
 
     revision: int
+    """The revision of the documents that the snapshot was compiled from."""
     tallies: Tallies
+    """The state of this node's health checks."""
     reports: tuple[Report, ...] = ()
+    """The last reports of other locations."""
     held: Frozen | None = None
+    """The addresses for which answers still use an earlier status, because the brake holds their changes."""
     table: int | None = EMBEDDED
+    """The number of the snapshot's line table."""
     token_uses: Mapping[str, TokenUse] = field(default_factory=dict)
+    """When and from where each token was last used."""
     hosts: tuple[HostNews, ...] = ()
+    """The last lookups of flattened hosts, and the offsets of serials."""
 
 
 def rows_of(state: SavedState) -> Iterator[Row]:
@@ -116,13 +114,13 @@ def state_of(rows: Iterable[Row]) -> SavedState:
     lookups = [_read_lookup(row) for row in bodies["lookup"].values()]
     offsets = [SerialOffset(**row) for row in bodies["serial_offset"].values()]
     return SavedState(
-        int(answers["revision"]),
-        dict(map(_read_tally, bodies["tally"].values())),
-        tuple(map(_read_report, bodies["report"].values())),
-        _read_held(held) if held else None,
-        answers["table"],
-        {name: TokenUse(float(use["at"]), str(use["address"])) for name, use in bodies["token_use"].items()},
-        (*lookups, *offsets),
+        revision=int(answers["revision"]),
+        tallies=dict(map(_read_tally, bodies["tally"].values())),
+        reports=tuple(map(_read_report, bodies["report"].values())),
+        held=_read_held(held) if held else None,
+        table=answers["table"],
+        token_uses={name: TokenUse(float(use["at"]), str(use["address"])) for name, use in bodies["token_use"].items()},
+        hosts=(*lookups, *offsets),
     )
 
 
@@ -141,7 +139,7 @@ def _read_report(row: Mapping[str, Any]) -> Report:
 
 
 def _fields_in(model: type[Tally] | type[Report], row: Mapping[str, Any]) -> dict[str, Any]:
-    """The fields of the model that a row has. Rows of other releases may have fewer or more."""
+    """The values in a row that are fields of the model. Rows written by other releases may have fewer or more."""
     fields = {name: row[name] for name in model.__slots__ if name in row}
     return {**fields, "state": TaskState(row["state"]), "reason": _reason(row)}
 
@@ -190,7 +188,8 @@ RELEASED = ("health.json", "health_changes.jsonl", "token_uses.json")
 
 
 def read_released(folder: Path) -> tuple[list[Row], bool]:
-    """The state that version 0.1.0 saved, and whether the snapshot includes the last changes of health."""
+    """Reads the files of version 0.1.0. Returns their state as rows, and whether the saved snapshot includes the last
+    changes of health."""
     state_path, changes_path, uses_path = (folder / name for name in RELEASED)
     state = json.loads(state_path.read_bytes())
     changes: list[dict[str, Any]] = []
@@ -237,6 +236,7 @@ class TokenUses:
         self._uses[name] = TokenUse(time.time(), address)
 
     def last(self, name: str, created: float) -> TokenUse | None:
-        """The last use of the token that was `created` at that time. An earlier token of that name does not count."""
+        """The last use of the token with this name. A use before the time `created` does not count, because it was of
+        an earlier token with the same name."""
         use = self._uses.get(name)
         return use if use and use.at >= created else None

@@ -17,14 +17,15 @@ from trunkline.store.migration import series_keys
 STEP, STEPS = RANGES["24h"]
 
 MAX_SERIES = 1000
-"""Series of each kind that are kept when a step ends."""
+"""The maximum number of series of each kind that are kept when a step ends. The largest series are kept."""
 
 MAX_NEW_SERIES = 200
 """Series of each kind that may be added on top of MAX_SERIES until the step ends. With these limits, all ranges
 together take at most 50 MB, in memory and on disk."""
 
 SPARSE_KINDS = (SeriesKind.ACCESS_DOMAIN_LINE_QUERIES, SeriesKind.ADDRESS_QUERIES, SeriesKind.POOL_QUERIES)
-"""Kinds whose keys are left out while they have no queries. Their divisor is the series SECONDS."""
+"""The kinds of series that get no entry for a step without queries. So they cannot use their own divisors, and are
+divided by the series SECONDS instead."""
 
 SECONDS = "seconds"
 """The kind and the key of a special series. Its divisors are the seconds for which queries were counted."""
@@ -45,7 +46,7 @@ class _Steps:
         self.divisors = array("f", divisors)
 
     def advance(self, steps: int) -> None:
-        """Drops that many old steps, and appends as many empty ones."""
+        """Drops the oldest `steps` steps, and appends the same number of empty steps."""
         for values in (self.amounts, self.divisors):
             dropped = min(steps, len(values))
             del values[:dropped]
@@ -69,7 +70,8 @@ class SeriesTable:
         return self._last_step - self._step_count + 1
 
     def add(self, at: float, sums: Mapping[SeriesKind, Sums], seconds: float = 0.0) -> bool:
-        """Adds what was counted within `seconds` to the step of this time. Returns whether that step is new."""
+        """Adds `sums`, which were counted over `seconds`, to the step that contains the time `at`. Returns whether that
+        step is new."""
         with self._lock:
             is_new_step = self._move_to(int(at // self._step_seconds))
             for kind, sums_of_kind in sums.items():
@@ -79,7 +81,8 @@ class SeriesTable:
             return is_new_step
 
     def fill_from(self, finer: SeriesTable) -> None:
-        """Copies the steps for which a table with shorter steps has more data, because it was saved later."""
+        """Fills gaps from `finer`, a table with shorter steps that was saved later. A step is replaced if `finer` has
+        more data for the same period."""
         with self._lock, finer._lock:
             spans = self._advance_and_align(finer)
             for kind, series_by_key in finer._series.items():
@@ -126,7 +129,8 @@ class SeriesTable:
             steps.divisors[-1] += divisor
 
     def _advance_and_align(self, finer: SeriesTable) -> Mapping[int, slice]:
-        """Advances to the time of a finer table. Returns, for each index of this table, the finer steps within it."""
+        """Advances this table to the time of `finer`. Returns, for the index of each step that both tables cover, the
+        slice of the steps of `finer` that lie within it."""
         ratio = self._step_seconds // finer._step_seconds
         last_shared = finer._last_step // ratio
         self._move_to(max(self._last_step, last_shared))
@@ -148,7 +152,7 @@ class SeriesTable:
                 target.divisors[index] = divisor
 
     def _get_or_create(self, kind: str, key: str) -> _Steps | None:
-        """The series with that key; None if it is new, and the kind has too many."""
+        """The series with that key, created if necessary. None if the kind has reached its limit of series."""
         series_by_key = self._series[kind]
         if key not in series_by_key and len(series_by_key) < MAX_SERIES + MAX_NEW_SERIES:
             zeros = bytes(FLOAT_BYTES * self._step_count)
@@ -180,7 +184,8 @@ class SeriesTable:
         return sorted(keys, key=lambda key: (-sum(series_by_key[key].amounts), key))[:limit]
 
     def _move_to(self, step: int) -> bool:
-        """Makes that step the newest, and returns whether it is new. If the clock was set back, all data moves too."""
+        """Makes `step` the newest step, and returns whether it differs from the previous newest. If the clock was set
+        back, no data is dropped: the existing steps are just dated earlier."""
         elapsed_steps = step - self._last_step
         self._last_step = step
         if elapsed_steps > 0:

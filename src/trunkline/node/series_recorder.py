@@ -31,10 +31,11 @@ SERIES = "series.bin"
 """The name of the file with the last 24 hours, next to the saved snapshot. Others are named like series-7d.bin."""
 
 SAMPLE_SECOND = 58.0
-"""The second of each minute at which the counters are sampled: a sample then covers the step that it is added to."""
+"""The second of each minute at which the counters are sampled. It is just before the end of the minute, so that nearly
+all queries of a sample belong to the step that it is added to."""
 
 MAX_NAMES = 1000
-"""Access domains that are counted by name."""
+"""The maximum number of access domains that are counted separately."""
 
 
 class _Sample(NamedTuple):
@@ -87,7 +88,7 @@ class SeriesRecorder:
             await asyncio.to_thread(self.meter.sample)
 
     def load(self) -> None:
-        """Reads the files of the last process. What the long ranges lack is taken from the last 24 hours."""
+        """Reads the files of the last process. Gaps in the longer ranges are filled from the range of 24 hours."""
         for name, table in self.tables.items():
             try:
                 table.load(self._paths[name].read_bytes())
@@ -143,7 +144,8 @@ def _seconds_until_next_sample(now: float) -> float:
 
 
 def divided_sums(counts: Counts, published: EngineState, seconds: float) -> dict[SeriesKind, Sums]:
-    """The queries of each access domain by line, and the queries that present answers send to each address and pool.
+    """The queries of each access domain by line, and the queries that each address and pool gets with the present
+    answers.
 
     For each kind, only the MAX_SERIES keys with the most queries are returned.
     """
@@ -180,7 +182,7 @@ def query_sums(before: Traffic, after: Traffic) -> dict[SeriesKind, Sums]:
     for domain in after.access_domains:
         key = f"{domain.name}/{domain.type}"
         if key not in counts_before and before.others:
-            continue  # the first sample has only the busiest names, so the increase is unknown
+            continue  # `before` lists only the busiest names, so the earlier count of this name is unknown
         increase = domain.queries - counts_before.get(key, 0)
         domains[key] = (max(increase, 0), seconds)
     return {SeriesKind.LINE_QUERIES: lines, SeriesKind.ACCESS_DOMAIN_QUERIES: domains}

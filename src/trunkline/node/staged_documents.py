@@ -21,24 +21,26 @@ from trunkline.reasons.reason import Reason, several
 from trunkline.runtime.logs import log
 
 MAX_WAITING = 16
-"""Maximum number of revisions that wait. Older ones are kept because the first nodes may have skipped the newest."""
+"""The maximum number of revisions that wait. Revisions before the newest are kept too, because the first nodes may
+answer from one of them and not from the newest."""
 
 MAX_URGENT_REVISIONS = 1000
-"""Maximum number of remembered revisions that changed nothing that has to wait."""
+"""The maximum number of urgent revisions that are remembered. A revision is urgent if it changes only documents that
+never wait for the first nodes, such as overrides."""
 
 
 @dataclass(frozen=True, slots=True)
 class WaitingRevision:
-    """Documents that wait for the first nodes. `since` is when they began to wait, on the monotonic clock.
-
-    `first` is the revision that began to wait. Later ones up to `config.revision` only changed overrides and the like.
-    `skipped` are the first nodes that were unreachable before it was written.
-    """
+    """Documents that wait for the first nodes."""
 
     first: int
+    """The revision that began to wait. The later revisions, up to `config.revision`, are urgent: they changed only
+    documents such as overrides."""
     config: Config
     since: float
+    """When the documents began to wait, on the monotonic clock."""
     skipped: frozenset[str]
+    """The first nodes that are not waited for, because they were unreachable before the revision was written."""
 
     def includes(self, revision: int) -> bool:
         """Whether a node that answers with that revision uses these documents."""
@@ -60,7 +62,7 @@ class FirstNodes(Protocol):
         ...
 
     def missed(self, revision: int) -> frozenset[str]:
-        """The first nodes that are unreachable now, and became so before they had that revision."""
+        """The first nodes that became unreachable before they received that revision, and are still unreachable."""
         ...
 
     async def announce(self, revision: int) -> None:
@@ -181,7 +183,8 @@ class StagedDocuments:
         return revision in self._urgent
 
     def followed_by(self, config: Config) -> int:
-        """The newest revision whose overrides are part of that config."""
+        """The newest revision whose overrides are included in `config`. For `self.config` that is the newest revision
+        of all, because overrides never wait."""
         return self._newest.revision if config is self.config else config.revision
 
     def keeps_waiting(self, revision: int) -> bool:
@@ -189,9 +192,9 @@ class StagedDocuments:
         return self.waits and self.config.revision < revision <= self._newest.revision and not self.is_urgent(revision)
 
     def delayed(self, keys: Collection[Key]) -> set[Key]:
-        """The keys among these that this node must not write yet: active members and last available addresses.
+        """The keys of those active members and last available addresses that this node must not write yet.
 
-        This node would determine them from old documents, while other nodes already use the newest documents.
+        This node would derive them from old documents, while other nodes already use the newest documents.
         """
         return delayed(keys, self.config, self._newest) if self.waits else set()
 
@@ -217,7 +220,8 @@ class StagedDocuments:
         self._waiting.append(self._skipping(waiting, skipped))
 
     def _without_missing(self, revision: WaitingRevision) -> WaitingRevision:
-        """Skips the first nodes that missed the revision. A node is known to be unreachable only after a while."""
+        """Adds the first nodes that missed the revision to its `skipped` nodes. This is repeated at each review,
+        because it takes a while to notice that a node is unreachable."""
         missed = self.first_nodes.missed(revision.first) if self.first_nodes else frozenset()
         return self._skipping(revision, missed)
 
@@ -243,5 +247,5 @@ class StagedDocuments:
 
 
 def _joined(*reasons: Reason | None) -> Reason | None:
-    present = [reason for reason in reasons if reason]
-    return several(present) if present else None
+    existing_reasons = [reason for reason in reasons if reason]
+    return several(existing_reasons) if existing_reasons else None

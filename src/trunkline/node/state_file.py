@@ -27,10 +27,11 @@ from trunkline.snapshot.snapshot import Snapshot, difference
 from trunkline.steering.brake import Frozen
 
 MIN_DELAY = 2.0
-"""Minimum seconds between two saves. After a changed verdict it may be less, if saving is fast."""
+"""Minimum seconds between two saves. After a changed verdict the pause may be shorter, if saving takes little time."""
 
 MAX_DELAY = 600.0
-"""Maximum seconds between two saves: the last uses of tokens change all the time, and matter little."""
+"""Maximum seconds between two saves. The last uses of tokens change all the time but matter little, so they cause no
+save of their own and are saved at this interval."""
 
 MAX_SHARE = 0.2
 """Maximum share of the time that is spent on saving. Saving takes longer the more names there are."""
@@ -39,7 +40,7 @@ RETRY_DELAY = 10.0
 """Seconds until the next attempt after an error."""
 
 RECORD_TIMEOUT = 0.2
-"""Maximum seconds that a failover waits until it is recorded, so that a hanging disk does not delay it."""
+"""Maximum seconds that a failover waits for its change to be saved, so that a hanging disk does not delay it."""
 
 MAX_WAITING_RECORDS = 10
 """Maximum number of records that wait for a hanging disk, because each keeps a snapshot in memory."""
@@ -52,7 +53,7 @@ changes of health that the journal has."""
 
 
 MAX_CHANGES_SHARE = 0.5
-"""Maximum size of all changes relative to the whole snapshot. Above it the snapshot is written whole again."""
+"""The maximum size of all appended changes, as a share of the size of the snapshot. Above it, the file is rewritten."""
 
 MAX_ADDED_NAMES = 1000
 """Maximum number of steered names in a change that `SnapshotFile.add` writes. A failover waits for that write."""
@@ -63,8 +64,8 @@ FileMark = tuple[int, int, int]
 
 @dataclass(frozen=True, slots=True)
 class HealthChange:
-    """Changed verdicts on the addresses `names`, recorded before they are published. If the brake holds the change,
-    both snapshots are the same, and `held` says what it holds."""
+    """Changed verdicts on the addresses `names`, which are saved before they are published. If the brake holds the
+    change, `before` and `after` are the same snapshot, and `held` has the held addresses."""
 
     names: Collection[str]
     before: Snapshot
@@ -132,6 +133,7 @@ class StateFile:
         try:
             if self._journal.is_too_large:  # happens only while saving the whole state fails
                 return
+            # The end marker says whether the snapshot file includes the change; see STATE.
             self._journal.append(health_rows(tallies, reports, change.held), end=False, sync=False)
             if self._one_at_a_time.acquire(timeout=RECORD_TIMEOUT / 4):
                 try:
@@ -146,7 +148,8 @@ class StateFile:
     async def save_loop(self) -> None:
         """Saves whenever `due` is set, with a pause between two saves.
 
-        MIN_DELAY and MAX_SHARE each ask for a pause. The longer pause applies, or the shorter if `urgent` is set.
+        There are two candidates for the pause: MIN_DELAY, and the pause that keeps the time spent on saving within
+        MAX_SHARE. The longer one applies, or the shorter one if `urgent` is set.
         """
         await self.due.wait()
         while True:
@@ -177,10 +180,10 @@ class StateFile:
             await asyncio.to_thread(self._save, always=always)
 
     def _save(self, *, always: bool = False) -> Reason | None:
-        """Saves the current state, and returns the error if there is one.
+        """Saves the current state. Returns the reason if that fails, else None.
 
-        At the end of the process an earlier call may still run in its thread. The lock makes sure that this newer state
-        is written after it.
+        When the process ends, an earlier call may still be running in its thread. The lock ensures that the newer state
+        is written last.
         """
         try:
             with self._one_at_a_time:
@@ -228,7 +231,8 @@ def is_backup(store: Path) -> bool:
 
 
 class SnapshotFile:
-    """The file of the snapshot. Changes are appended only if no other process has written it since this object did."""
+    """The file of the snapshot. A change is appended only if no other process has written to the file since the last
+    write of this object. Otherwise the whole file is rewritten."""
 
     def __init__(self, path: Path) -> None:
         self.path = path
@@ -242,7 +246,8 @@ class SnapshotFile:
     def add(self, before: Snapshot, after: Snapshot) -> bool:
         """Appends the change between two snapshots, without fsync.
 
-        Returns False if the file holds neither snapshot, or if the change is large. The next `keep` writes it then.
+        Returns False, and writes nothing, if the file holds neither of the two snapshots or if the change is large. The
+        next call of `keep` then writes the change.
         """
         is_small_step = self._snapshot is before and bool(after.steps)  # a large change has no steps
         if not (is_small_step or self._snapshot is after):

@@ -21,7 +21,7 @@ from trunkline.results.answers import AnswerChange
 from trunkline.runtime.logs import log
 
 MAX_LINES = 100
-"""Maximum lines of one kind in the log for each update. Further changes are only counted."""
+"""The maximum number of log lines of one kind for each update. Further changes are only counted."""
 
 Statuses = dict[SubjectKey, StatusRecord]
 
@@ -70,7 +70,8 @@ class StatusTracker:
         return StatusChange(event, subject, status, before) if event else None
 
     def missed(self, logged: Statuses) -> list[StatusChange]:
-        """The changes between the last entry of the log and the start of this process, if they are still true."""
+        """The changes that happened while the node was not running: the differences between the `logged` statuses and
+        the present statuses of the subjects that have not been compared with the log yet."""
         changes = []
         for subject in sorted(self._not_compared or ()):
             status = self.newest.get(subject)
@@ -105,7 +106,14 @@ def changed_since(before: Availability, held: Collection[str], update: EngineUpd
         key = id(status), enabled, is_held, planned
         if key not in records:
             records[key] = StatusRecord(
-                status.health, status.available, enabled, status.reason, is_held, update.at, planned, status.lines
+                health=status.health,
+                available=status.available,
+                enabled=enabled,
+                reason=status.reason,
+                held=is_held,
+                at=update.at,
+                planned=planned,
+                lines=status.lines,
             )
         return records[key]
 
@@ -119,7 +127,7 @@ def changed_since(before: Availability, held: Collection[str], update: EngineUpd
         status = current.pools.get(name)
         if status and _differs(before.pools.get(name), status):
             planned = in_maintenance("pool", name, config, current)
-            changed["pool", name] = record_of(status, config.pools[name].enabled, False, planned)
+            changed["pool", name] = record_of(status, config.pools[name].enabled, is_held=False, planned=planned)
     return changed
 
 
@@ -146,7 +154,7 @@ def not_logged(statuses: Statuses, logged: Mapping[SubjectKey, StatusRecord]) ->
 
 
 def _log_statuses(changed: Statuses, before: Mapping[SubjectKey, StatusRecord], config: Config) -> None:
-    """Logs what became available or unavailable, and what is new and not available."""
+    """Logs the addresses and pools that became available or unavailable, and new ones that are unavailable."""
     for kind, plural in (("address", "addresses"), ("pool", "pools")):
         flipped = []
         for subject, now in changed.items():
@@ -157,9 +165,11 @@ def _log_statuses(changed: Statuses, before: Mapping[SubjectKey, StatusRecord], 
             endpoint = f" ({config.addresses[name].endpoint})" if kind == "address" else ""
             write = log.info if _reach(now) == _EVERYWHERE else log.warning
             write(f"{kind} {name}{endpoint} {_describe(previous, now)}")
-        if rest := flipped[MAX_LINES:]:
-            unavailable = [name for name, _, now in rest if not now.available]
-            log.warning(f"{len(rest)} more {plural} changed their status: {len(unavailable)} of them are not available")
+        if unlisted := flipped[MAX_LINES:]:
+            unavailable = [name for name, _, now in unlisted if not now.available]
+            log.warning(
+                f"{len(unlisted)} more {plural} changed their status: {len(unavailable)} of them are not available"
+            )
 
 
 def _describe(previous: StatusRecord | None, now: StatusRecord) -> str:
@@ -194,7 +204,8 @@ def _reach(status: StatusRecord | None) -> _Reach:
 
 
 def log_answers(changes: Sequence[AnswerChange], others: int) -> None:
-    """Logs the lines whose clients get another answer, and the number of `others`."""
+    """Logs the lines whose clients get another answer. `others` is the number of further changes, which are missing
+    from `changes` and are only counted."""
     for change in changes[:MAX_LINES]:
         line = "all clients" if change.line == "any" else f"clients on {change.line}"
         now = f"now get {', '.join(change.after)}" if change.after else "are no longer steered"

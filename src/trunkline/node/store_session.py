@@ -47,7 +47,7 @@ SYSTEM_USER = "trunkline"
 """The author of changes that the node itself writes, as shown in the history."""
 
 MAX_SUPERSEDED_CHANGES = 10
-"""Earlier changes of the same document that are remembered while the store cannot be written."""
+"""The maximum number of earlier changes of one document that are remembered while the store cannot be written."""
 
 PROBLEM = "store"
 
@@ -59,7 +59,7 @@ class HandoverRequested(StoreUnreadable):
 
 
 class Follower(Protocol):
-    """The user of a session's documents, which is the node. The session notifies it through these methods."""
+    """The interface through which the session notifies the user of its documents. The node implements it."""
 
     @property
     def needs_store(self) -> bool:
@@ -88,7 +88,8 @@ class _UnwrittenChange:
     """A change that is in effect on this node but not yet in the store.
 
     `document` is None for a deletion. `replaces` is the revision at which the replaced document was written.
-    `superseded` are earlier changes of the document: they may reach the store late, as after a request that timed out.
+    `superseded` has this node's earlier unwritten versions of the document. One of them may still reach the store, for
+    example through a request that timed out.
     """
 
     document: Document | None
@@ -119,7 +120,7 @@ class StoreSession:
         self.written = 0.0
         """The time of the last write, in seconds since the epoch; 0 if it is not known."""
         self.tasks: Sequence[Callable[[Store], Awaitable[None]]] = ()
-        """What runs while the store is open. StoreUnreadable from one of them causes the store to be reopened."""
+        """The tasks that run while the store is open. If one raises StoreUnreadable, the store is reopened."""
         self.is_used_elsewhere = False
         """Whether another process uses the state folder."""
         self._open_store = open_store
@@ -158,7 +159,7 @@ class StoreSession:
         return self._store is None and not isinstance(self._failure, HandoverRequested)
 
     def cause_of_delay(self) -> Reason:
-        """What a write that takes long is waiting for."""
+        """The reason why a write is taking long: what it is waiting for."""
         return self._store.cause_of_delay() if self._store else reason_of(self._failure)
 
     async def run(self) -> None:
@@ -182,8 +183,8 @@ class StoreSession:
         idempotency_key: IdempotencyKey | None,
         recheck: Recheck | None = None,
     ) -> Revision:
-        """See Store.write. `candidate` has the documents after the edits, so that they need not be parsed again. Its
-        revision is the revision that the store must be at."""
+        """See Store.write. `candidate` has the documents as they will be after the edits, so that they need not be
+        parsed again. The write succeeds only if the store is still at `candidate.revision`."""
         self._parsed = await off_loop(lambda: _parsed(edits, candidate.documents), len(edits))
         self._candidate = candidate
         revision = 0
@@ -238,7 +239,7 @@ class StoreSession:
             self._handover.clear()
 
     async def _run_with_store(self) -> StoreUnreadable:
-        """Waits while the store is released, opens it and follows it. Returns the failure that ended this."""
+        """Waits until no other process uses the store, then opens and follows it. Returns the failure that ended it."""
         failure = StoreUnreadable(Reason("store_closed"))
         try:
             async with self._store_lock, self._opened() as store:
@@ -256,7 +257,7 @@ class StoreSession:
         await asyncio.wait({opening}, timeout=OPEN_TIMEOUT)
         if not (opening.done() or self._follower.needs_store):
             self._failure = StoreUnreadable(Reason("store_not_opened"))
-            with suppress(StoreUnreadable):  # no documents are saved: only waiting for the store is left
+            with suppress(StoreUnreadable):  # raised if no documents are saved; then just keep waiting for the store
                 await self._run_without_store()
         store = await opening
         try:
@@ -290,7 +291,7 @@ class StoreSession:
                     self._parsed = {}
                     self._candidate = None
                     self.written = write.at
-                    del write  # it may be large
+                    del write  # frees a write that may be large, instead of keeping it until the next one arrives
                     await self._follower.documents_changed()
                 return
             await self._adopt(await store.read())
@@ -369,8 +370,8 @@ class StoreSession:
             await asyncio.sleep(CHECK_INTERVAL)
 
     async def _run_without_store(self) -> None:
-        """Uses the documents in memory, or the saved documents if they are newer, as they are when the process that has
-        the store has written to it.
+        """Uses the documents in memory, or the saved documents if these are newer. They are newer if another process
+        has the store and has written to it.
 
         Raises the failure of the store if there are no documents and the node cannot answer without them.
         """

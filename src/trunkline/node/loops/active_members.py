@@ -25,9 +25,9 @@ class ActiveMembers(Loop):
         self._recompiled: set[str] = set()
         """The access domains that were recompiled since the last step began."""
         self._unwritten: set[str] = set()
-        """The access domains of steps whose change has not been written."""
+        """The access domains that earlier steps examined, but whose changes have not been written yet."""
         self._tidied: Config | None = None
-        """The last documents from which obsolete active members and addresses were deleted."""
+        """The last configuration that was searched for obsolete active members and last available addresses."""
 
     def note_recompiled(self, keys: Collection[str]) -> None:
         """Called with the access domains that a publication recompiled."""

@@ -18,11 +18,12 @@ from trunkline.reasons.reason import Reason
 from trunkline.runtime.threads import off_loop
 
 UNABLE_DELAY = 0.9
-"""Seconds for which a location must report that it cannot check. This is just enough for two steps in a row."""
+"""Seconds for which a location must report that it cannot check before that is a problem. Steps are one second apart,
+so two steps in a row must see it."""
 
 SILENT_DELAY = 5.0
-"""Seconds for which a location's reports must stay expired, or it must reach no server. The delay is needed because
-checks are not simultaneous."""
+"""Seconds for which a location must be silent, or reach no server, before that is a problem. The delay is needed
+because the locations do not check at the same moment."""
 
 FIRST_REPORT_TIMEOUT = 60.0
 """Seconds that a location has for its first report on a task. The checks of this node may also be late by this much."""
@@ -31,10 +32,10 @@ CONTACT_TIMEOUT = 30.0
 """Seconds after its last request for which an agent counts as running. It asks for its checks every 25 seconds."""
 
 MAX_NAMED_MONITORS = 5
-"""Monitors that a problem names."""
+"""The maximum number of monitors that a problem lists by name."""
 
 MAX_NAMED_ADDRESSES = 5
-"""Addresses that a problem names."""
+"""The maximum number of addresses that a problem lists by name."""
 
 
 class _Durations:
@@ -52,7 +53,7 @@ class _Durations:
         self._starts = {}
 
     def has_lasted(self, condition: Hashable, seconds: float) -> bool:
-        """Notes that this step sees the condition, and returns whether it has lasted so long."""
+        """Notes that this step sees the condition. Returns whether all steps of the last `seconds` have seen it."""
         start = self._previous_starts.get(condition, self._now)
         self._starts[condition] = start
         return self._now - start >= seconds
@@ -115,8 +116,9 @@ class BlindSpotWatch(Loop):
         return [spot for spot in spots.unchecked if spot.place != self._location or not self._awaits_result(spot)]
 
     def _awaits_result(self, spot: Unchecked) -> bool:
-        """Whether the task still waits for a result: before its first check, or after a restart while too few checks
-        have failed to overturn the saved state. In the second case its report has expired from the start."""
+        """Whether the task still waits for a result. It does so before its first check, and after a restart while its
+        checks fail but have not yet failed often enough to overturn the saved state. In the second case the report is
+        created already expired."""
         is_unconfirmed = spot.report is not None and spot.report.expires < spot.report.checked
         return is_unconfirmed or spot.task in self._health.pending
 
@@ -130,7 +132,8 @@ class BlindSpotWatch(Loop):
         return FIRST_REPORT_TIMEOUT if spot.place == self._location else SILENT_DELAY
 
     def _cannot_check(self, spots: Sequence[Unchecked], now: Now) -> Finding | None:
-        """The problem of tasks that their locations cannot run. It stays for CLEAR_DELAY, while new checks decide."""
+        """The problem that locations cannot run their tasks. After its cause has gone, the problem is still reported
+        for CLEAR_DELAY, so that new checks have time to give results."""
         if spots:
             first = min(spots, key=lambda spot: (spot.task.address, spot.task.monitor, spot.place))
             cause = first.report.reason if first.report and _reports_unable(first, now.wall) else Reason("checks_late")
@@ -151,7 +154,8 @@ class BlindSpotWatch(Loop):
         return Finding(LOCATIONS_SILENT, Reason(LOCATIONS_SILENT, places=tuple(sorted(silent)), effect=effect), silent)
 
     def _skipped(self, spots: BlindSpots, config: Config, now: float) -> Finding | None:
-        """The problem of agents that leave out a monitor, as they do if it has fields of a later release."""
+        """The problem that running agents skip a monitor. An agent does so if the monitor has fields that were added in
+        a later release than the agent's."""
         contacts = self._health.last_contact
         running = {agent for agent in self._agents(config) if now - contacts.get(agent, -math.inf) < CONTACT_TIMEOUT}
         locations = set()
@@ -160,8 +164,9 @@ class BlindSpotWatch(Loop):
             monitor = config.monitors.get(name)
             if monitor is None or location not in running:
                 continue
-            first_result = detection_time(monitor.interval, monitor.timeout, monitor.evaluation_count)
-            if self._durations.has_lasted((MONITORS_SKIPPED, location, name), max(FIRST_REPORT_TIMEOUT, first_result)):
+            time_to_first_result = detection_time(monitor.interval, monitor.timeout, monitor.evaluation_count)
+            delay = max(FIRST_REPORT_TIMEOUT, time_to_first_result)
+            if self._durations.has_lasted((MONITORS_SKIPPED, location, name), delay):
                 locations.add(location)
                 names.add(name)
         if not locations:

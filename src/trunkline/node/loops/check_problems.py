@@ -32,7 +32,7 @@ _RESOURCE_SHORTAGES = {LocalCause.PORTS, LocalCause.DESCRIPTORS, LocalCause.MEMO
 
 
 class CheckProblems(Loop):
-    """Reports why checks of `scheduler` are not possible. `unanswered` returns the names that were not resolved."""
+    """Reports why `scheduler` cannot run checks. `unanswered` returns the names that the resolver did not answer."""
 
     name = "check_problems"
     interval = 1.0
@@ -75,7 +75,7 @@ class CheckProblems(Loop):
 
 
 def _reason(cause: LocalCause, count: int) -> Reason:
-    """What is broken, what to do about it, and what still works."""
+    """The reason for the problem, which affects `count` addresses: what is broken, the remedy, and what still works."""
     if cause is LocalCause.RESOLVER:
         return Reason("resolver_down", count=count)
     return Reason("no_checks", cause=CAUSES[cause], count=count)
@@ -93,6 +93,7 @@ def affected(
     for task, cause in unable.items():
         addresses[cause].add(task.address)
     without_network = [task for task, cause in unable.items() if cause in (LocalCause.NETWORK, LocalCause.NO_ROUTE)]
+    # A missing route counts as a network failure only if another task finds the network down, or all tasks fail.
     if addresses[LocalCause.NETWORK] or len(without_network) == len(endpoints):
         addresses[LocalCause.NETWORK] = {task.address for task in without_network}
     if unanswered and not any(addresses[cause] for cause in _RESOURCE_SHORTAGES):

@@ -16,7 +16,8 @@ from trunkline.node.store_session import StoreSession
 from trunkline.runtime.addresses import machine_addresses
 
 MIN_MOVE_INTERVAL = 600.0
-"""Seconds until the address of a location may change again. An agent with several addresses may use them in turn."""
+"""Seconds after a change of a location's address during which further changes are ignored. An agent with several
+addresses may use them in turn."""
 
 LinesByLocation = Mapping[str, tuple[str, ...]]
 
@@ -54,7 +55,7 @@ class LocationLines(Loop):
         now = time.monotonic()
         may_move = now >= self._moved_at.get(location, -inf) + MIN_MOVE_INTERVAL
         if address and address != previous and may_move:
-            self._moved_at[location] = now if previous else -inf
+            self._moved_at[location] = now if previous else -inf  # the first address does not count as a move
             self._addresses[location] = address
             self.due.set()
 
@@ -65,11 +66,11 @@ class LocationLines(Loop):
         config = self._documents.config
         has_other_locations = bool(config.locations - {self._location})
         locations = config.locations | {self._location} if has_other_locations else frozenset()
-        result = self._look_up(locations, config)
+        lines_by_location = self._look_up(locations, config)
 
         put = []
         obsolete = [location for location in config.found_lines if location not in locations]
-        for location, lines in result.items():
+        for location, lines in lines_by_location.items():
             stored = config.found_lines.get(location)
             if stored and lines in (stored.lines, self._last_result.get(location)):
                 continue
@@ -79,7 +80,7 @@ class LocationLines(Loop):
                 obsolete.append(location)
 
         def remember() -> None:
-            self._last_result = result
+            self._last_result = lines_by_location
 
         deleted = [(FoundLines.kind, location) for location in obsolete]
         change = DerivedChange(config, "the lines of locations", put, deleted, is_urgent=True, waits_for_rollout=True)
@@ -88,13 +89,13 @@ class LocationLines(Loop):
     def _look_up(self, locations: frozenset[str], config: Config) -> LinesByLocation:
         """The lines of this node and of the agents that have sent reports. Other nodes find their own lines."""
         table = self._publisher.compiler.table
-        result = {}
+        lines_by_location = {}
         for location in locations:
             if location == self._location:
-                result[location] = shared_lines(self._own_addresses(), table)
+                lines_by_location[location] = shared_lines(self._own_addresses(), table)
             elif location in self._addresses and location not in config.nodes:
-                result[location] = shared_lines([self._addresses[location]], table)
-        return result
+                lines_by_location[location] = shared_lines([self._addresses[location]], table)
+        return lines_by_location
 
     def _own_addresses(self) -> list[str]:
         """The addresses at which this node answers."""

@@ -52,7 +52,8 @@ class DerivedChange:
     """Documents that a loop wants to write and to delete."""
 
     base: Config
-    """The documents that the change was derived from. It is dropped if others have since written what it changes."""
+    """The documents that the change was derived from. The change is dropped if another writer has since modified a
+    document that it puts or deletes."""
     reason: str
     """Shown in the history."""
     put: Sequence[Document] = ()
@@ -60,7 +61,8 @@ class DerivedChange:
     is_urgent: bool = False
     """Answers depend on the change, so it takes effect on this node even if the store cannot be written."""
     waits_for_rollout: bool = False
-    """During a staged rollout, documents are left out until this node has the documents that they derive from."""
+    """During a staged rollout, a document of this change is not written while the documents that it is derived from are
+    still waiting to be applied on this node."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,7 +73,7 @@ class Outcome:
     on_written: Callable[[], None] | None = None
     """Called when `change` is in effect, even if it is empty. A loop notes here which work is done."""
     findings: Sequence[Finding] = ()
-    """All current problems that the loop knows. A problem of the previous step ends unless it is listed again."""
+    """All problems that the loop sees now. A problem that the previous step listed ends if it is not listed again."""
     due_in: float | None = None
     """Seconds until something is due, such as the end of an override. The next step may come earlier."""
 
@@ -88,9 +90,10 @@ class Loop(ABC):
     """The interval grows if the steps would use more than this share of a core."""
     timeout: float = STEP_TIMEOUT
     needs_store: ClassVar[bool] = False
-    """The loop runs only while the store is open, and takes a step each time that it is opened."""
+    """The loop runs only while the store is open, and takes a step each time the store is opened."""
     on_one_node: ClassVar[bool] = False
-    """Only one of several nodes takes steps. Otherwise all do, and the first one that writes a change wins."""
+    """If True, only one of several nodes runs the loop. Otherwise all nodes do, and the first to write a
+    change wins."""
 
     def __init__(self) -> None:
         self.due = asyncio.Event()

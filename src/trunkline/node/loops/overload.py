@@ -17,16 +17,17 @@ from trunkline.results.traffic import Load
 from trunkline.snapshot.traffic import divide
 
 MIN_COUNTED_SECONDS = 10.0
-"""Seconds for which queries must have been counted: the first few queries after a start say little."""
+"""Loads are judged only after queries have been counted for this many seconds: the first few queries say little."""
 
 RECOVERY_SHARE = 0.9
 """An overload ends below this share of the capacity, so that a load near the capacity is a single problem."""
 
 MAX_NAMED_ADDRESSES = 5
-"""Addresses that the problem names."""
+"""The maximum number of addresses that the problem lists by name."""
 
 LOSS_CLEAR_DELAY = 30.0
-"""Seconds without a lost query until the problem of lost queries ends, so that the waves of a flood are one problem."""
+"""The problem of lost queries ends after this many seconds without a loss. So a flood that comes in waves is reported
+as one problem."""
 
 
 class OverloadWatch(Loop):

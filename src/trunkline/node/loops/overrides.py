@@ -14,17 +14,19 @@ from trunkline.node.store_session import StoreSession
 
 
 class _Arrival(NamedTuple):
-    """When this process got an override (monotonic clock), and whether the override had just been written then."""
+    """When this process first saw an override."""
 
     at: float
+    """The time on the monotonic clock."""
     is_new: bool
+    """Whether the override had just been written. False if it was in the first documents that the process read."""
 
 
 class OverrideEnds(Loop):
     """Deletes each override when it expires.
 
-    The times in an override come from another node's clock, which may be wrong, and so may this node's clock. So the
-    node uses only their difference, the duration, and measures it from the moment it gets the override.
+    The start and expiry times in an override come from another node's clock. That clock, or this node's, may be wrong.
+    So the node uses only the duration between the two times, and counts it from the moment it first sees the override.
 
     An override is identified by its start, which stays the same when the address is renamed or an end is added.
     """
@@ -69,12 +71,13 @@ class OverrideEnds(Loop):
                 return by_duration
         if now.earliest is None:
             return by_duration
-        # The override is older than its arrival, and only the clocks show by how much.
+        # The override was written some time before this process saw it. Only the wall clocks show how long before.
         return min(by_duration, expires - now.earliest)
 
 
 class MaintenanceStarts(Loop):
-    """Replaces each planned maintenance with its drain when it starts on the clock that is furthest behind."""
+    """Replaces each planned maintenance with an override that drains the address. This happens when the start time has
+    been reached on all nodes, that is, on the clock that is furthest behind."""
 
     name = "maintenance"
     triggers = frozenset({Trigger.DOCUMENTS})
@@ -101,5 +104,5 @@ class MaintenanceStarts(Loop):
 
 
 def _until_next(remaining: Mapping[str, float]) -> float | None:
-    """Seconds until the first of these times that is still ahead."""
+    """The smallest of the `remaining` seconds that is still positive; None if there is none."""
     return min((seconds for seconds in remaining.values() if seconds > 0), default=None)

@@ -12,7 +12,8 @@ from trunkline.reasons.reason import Reason
 from trunkline.runtime.logs import log
 
 CLEAR_DELAY = 60.0
-"""Seconds without a drop until its cause is forgotten. Proxies repeat their health checks more often."""
+"""A cause is forgotten after this many seconds without a drop. Proxies send their health checks at shorter
+intervals."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -23,8 +24,8 @@ class _RecentDrop:
 
 
 class ProxyDropWatch(Loop):
-    """Logs the first drop of each cause. It is a problem only if a later step finds more, so that a stray packet causes
-    no alert."""
+    """Logs the first drop of each cause. A cause is reported as a problem only if a later step finds more drops, so
+    that a stray packet causes no alert."""
 
     name = "proxy_drops"
     interval = 2.0

@@ -22,7 +22,8 @@ from trunkline.steering.ranking import Gain, Ranker, ranked_lists
 
 
 class _RankedLists(NamedTuple):
-    """The owners of the lists with the policy `fastest`, and the pools and access domains that were searched."""
+    """A cached search for lists with the policy `fastest`. `owners` is the result. `pools` and `access_domains` are the
+    mappings that were searched, kept only to notice when they are replaced."""
 
     pools: object = None
     access_domains: object = None
@@ -72,8 +73,8 @@ class Rankings(Loop):
         status_of = cache(partial(self._status_by_line, config, lines, assumed or {}))
 
         def reaches(address: str, line: str) -> bool:
-            """Whether the line reaches the address. True in the cases that the availability already covers: health by
-            line, and failures on all lines."""
+            """Whether the locations on the line reach the address. Also True with health by line, and if the address is
+            down on all lines: in both cases the availability already excludes the address where it is down."""
             if config.settings.by_line or not status_of(address).is_split:
                 return True
             return status_of(address).on(chain(line)).available
@@ -81,7 +82,7 @@ class Rankings(Loop):
         return Ranker(config, published.availability, times, now, self._gains, reaches)
 
     async def _owners(self, config: Config) -> Sequence[Owner]:
-        """The pools and access domains with the policy `fastest`, cached until one of either kind changes."""
+        """The pools and access domains with the policy `fastest`. Cached until any pool or access domain changes."""
         if self._lists.pools is not config.pools or self._lists.access_domains is not config.access_domains:
             owners = await in_background(ranked_lists, config)
             self._lists = _RankedLists(config.pools, config.access_domains, owners)
@@ -99,8 +100,12 @@ class Rankings(Loop):
         return address_status(address, config, verdicts, resolutions)
 
     def _response_times(self, config: Config, name: str) -> Mapping[str, float]:
-        """The response times of the first monitor of an address, because different checks cannot be compared. For a
-        flattened address, each location's time is that of the fastest IP address, which is normally its line's."""
+        """The response times of an address, by location. Only its first monitor counts, because times of different
+        checks cannot be compared.
+
+        For a flattened address, a location's time is the time of the fastest IP address. That is normally the IP
+        address which clients on the location's line get.
+        """
         tasks = tasks_of(config.addresses[name], config, self._publisher.current.resolutions)
         times: dict[str, float] = {}
         for task in tasks:

@@ -93,7 +93,8 @@ class LoopRunner:
         if outcome.due_in is not None:
             delays.append(min(outcome.due_in, CLOCK_CHECK_INTERVAL))
         if outcome.change and not await self._write(outcome.change):
-            delays.append(supervise.WRITE_RETRY_DELAY)  # usually the other write arrives earlier, and is a trigger
+            # A conflict. Usually the other node's write arrives before this delay ends, and triggers a step itself.
+            delays.append(supervise.WRITE_RETRY_DELAY)
         elif outcome.on_written:
             outcome.on_written()
         return min(delays, default=None)
@@ -123,6 +124,7 @@ class LoopRunner:
             delay = await self.step(loop, now)
         if delay is None or loop.max_cpu_share is None:
             return delay
+        # The CPU time of the process includes other threads, so the elapsed time is an upper limit for this step.
         cpu_used = min(time.monotonic() - now.monotonic, time.process_time() - cpu_before)
         pause = min(cpu_used / loop.max_cpu_share, MAX_CPU_PAUSE)
         return max(delay, pause)
@@ -134,7 +136,7 @@ class LoopRunner:
             return supervise.RESTART_DELAY
         if loop.needs_store and not isinstance(error, StoreNotWritable):
             raise error
-        return supervise.WRITE_RETRY_DELAY  # the store reports its own problem
+        return supervise.WRITE_RETRY_DELAY  # not logged here: the store session reports failures of the store
 
     def _note_failure(self, loop: Loop, error: Exception) -> None:
         message = f"the background task {loop.name} failed, and is retried in {supervise.RESTART_DELAY:g} s"

@@ -1,7 +1,7 @@
-"""Corrects the serials of zones after writes that would let them decrease.
+"""Corrects the serials of zones where they would otherwise decrease.
 
-Such writes were made by a node of an older release, or are lost: another node was promoted without them, or the store
-was restored from a backup.
+That can happen after a write by a node of an older release. It can also happen when writes are lost, because another
+node was promoted without them or the store was restored from a backup.
 """
 
 from __future__ import annotations
@@ -31,7 +31,8 @@ class SerialCorrections(Loop):
         self._last_correct: Config | None = None
 
     def note_documents(self, config: Config) -> None:
-        """Remembers the first documents of this process. They may be saved ones, from before the store is open."""
+        """Remembers the first documents of this process, and ignores later calls. These documents may come from the
+        saved copy, before the store is open."""
         if self._last_correct is not None:
             return
         has_serials = bool(config.zones or config.kept_serials)

@@ -27,7 +27,7 @@ MAX_NAMED_ZONES = 3
 
 
 class _Settled(NamedTuple):
-    """A result of the schedule that stays valid while `zones` and `keys` are unchanged, up to the time `until`.
+    """A cached result of the key schedule. It is valid until the time `until`, if `zones` and `keys` stay unchanged.
 
     `until` is in seconds since the epoch, or None if no work will become due.
     """
@@ -69,13 +69,13 @@ class SigningKeys(Loop):
         object_count = len(config.zones)
         if config.zone_keys:
             object_count += len(config.access_domains)
-        due = await off_loop(lambda: schedule(config, now.wall), object_count)
-        for name, reason in due.failures.items():
+        work = await off_loop(lambda: schedule(config, now.wall), object_count)
+        for name, reason in work.failures.items():
             log.error(f"the keys of zone {name} stay as they are: {reason}")
-        first_keys = await asyncio.to_thread(_first_keys, due.without_keys, now.wall) if due.without_keys else []
-        deleted = [(ZoneKeys.kind, name) for name in due.deleted]
-        change = DerivedChange(config, "keys of signed zones", [*first_keys, *due.put], deleted)
-        settled = _Settled(config.zones, config.zone_keys, due.next, _overdue_moves(due.overdue))
+        first_keys = await asyncio.to_thread(_first_keys, work.without_keys, now.wall) if work.without_keys else []
+        deleted = [(ZoneKeys.kind, name) for name in work.deleted]
+        change = DerivedChange(config, "keys of signed zones", [*first_keys, *work.put], deleted)
+        settled = _Settled(config.zones, config.zone_keys, work.next, _overdue_moves(work.overdue))
 
         def settle() -> None:
             self._settled = settled

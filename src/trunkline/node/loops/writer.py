@@ -20,16 +20,17 @@ URGENT_WRITE_TIMEOUT = 5.0
 
 @dataclass(frozen=True, slots=True)
 class DerivedWriter:
-    """The only way in which loops write. Their documents are the node's own, so they need no validation or role."""
+    """Writes for all loops. The node itself makes these documents, so they are neither validated nor authorised."""
 
     documents: StoreSession
     staged: StagedDocuments
     lock: asyncio.Lock
     write_edits: Callable[[Sequence[Edit], str], Awaitable[int]]
-    """Writes edits with a reason, and returns when the node has them."""
+    """Writes edits with a reason for the history, and returns when the node's documents include them."""
 
     async def write(self, change: DerivedChange) -> bool:
-        """Returns False, and changes nothing, if others have written one of the documents since `change.base`."""
+        """Writes a change. Returns False, and changes nothing, if another writer has modified one of its documents
+        since `change.base`."""
         if change.waits_for_rollout:
             change = self._without_delayed(change)
         if not (change.put or change.deleted):
