@@ -53,7 +53,8 @@ REPORT_INTERVAL = 0.1
 """Seconds between two messages with reports. All reports that arise in between are sent together."""
 
 MIN_ASSIGNMENT_GAP = 0.5
-"""Seconds between two requests for assignments if these include hosts, whose IP addresses may change all the time."""
+"""Minimum seconds between two requests for assignments while hosts are assigned. Their IP addresses may change all the
+time, and each change would otherwise cause a request at once."""
 
 RETRY_DELAY = 1.0
 """Seconds between attempts while the node cannot be reached."""
@@ -70,7 +71,8 @@ def run_agent(
     log_format: str,
     insecure: bool,
 ) -> None:
-    """Runs an agent until SIGTERM or SIGINT. Raises the node's error if it does not know the location or the token.
+    """Runs an agent until SIGTERM or SIGINT. Raises the node's error if the node does not know the location or
+    rejects the token.
 
     `urls` belong to nodes that share their documents. `prober_options` are the arguments of NetworkProber. With
     `insecure`, there is no warning if the token is sent over plain HTTP.
@@ -185,12 +187,13 @@ class Agent:
         for node in self._nodes:
             node.outbox.with_reasons = bool(body.get("reasons"))  # older nodes refuse reports with this field
         assignments, warnings = decode_assignments(body)
+        # The node's reports fill in what this agent does not know, as after a restart. Its own tallies take precedence.
         self._scheduler.load({**previous_tallies(body, time.time()), **self._scheduler.tallies})
         for warning in warnings:
             log.warning(warning)
         hosts = decode_hosts(body)
-        has_only_other_ips = bool(hosts) and _without_ips(assignments) == _without_ips(self._scheduler.endpoints)
-        if not has_only_other_ips or hosts != self._lookups.hosts:
+        is_only_ip_change = bool(hosts) and _without_ips(assignments) == _without_ips(self._scheduler.endpoints)
+        if not is_only_ip_change or hosts != self._lookups.hosts:  # IP addresses change too often to log each change
             lookups = f", {len(hosts)} lookups of host names" if hosts else ""
             log.info(f"checking from {self._location}: {len(assignments)} health checks{lookups}")
         self._assign(assignments, hosts)
@@ -235,9 +238,9 @@ class Outbox:
         self._unsent_hosts &= hosts
         former = self._assignments
         self._assignments = assignments
-        continued = former.keys() & assignments
-        unchanged = {task for task in continued if former[task].endpoint == assignments[task].endpoint}
-        self._latest = {task: report for task, report in self._latest.items() if task in unchanged}
+        continued_tasks = former.keys() & assignments
+        unchanged_tasks = {task for task in continued_tasks if former[task].endpoint == assignments[task].endpoint}
+        self._latest = {task: report for task, report in self._latest.items() if task in unchanged_tasks}
         self._unsent &= self._latest.keys()
 
     def put(self, report: Report) -> None:
@@ -258,13 +261,14 @@ class Outbox:
         self.due.set()
 
     def take_lookups(self, now: float) -> tuple[list[Host], list[dict[str, Any]]]:
-        """Removes the unsent hosts for one message. Returns them, and their lookups."""
+        """Takes as many unsent hosts as fit into one message. Returns these hosts, and their lookups."""
         hosts = list(islice(self._unsent_hosts, MAX_REPORTS))
         self._unsent_hosts.difference_update(hosts)
         return hosts, [LookupReport.of(self._lookups[host], now).model_dump() for host in hosts]
 
     def take(self, now: float) -> tuple[list[Task], list[dict[str, Any]]]:
-        """Removes the unsent tasks for one message. Returns them, and their reports that are still valid at `now`."""
+        """Takes as many unsent tasks as fit into one message. Returns these tasks, and those of their reports that have
+        not expired at `now`."""
         tasks = list(islice(self._unsent, MAX_REPORTS))
         self._unsent.difference_update(tasks)
         if not (self._unsent or self._unsent_hosts):

@@ -27,14 +27,14 @@ MAX_REPORTS = 100_000
 """Maximum number of reports in a message."""
 
 MAX_SECONDS = 10_000_000_000
-"""Maximum duration in seconds, about 300 years. It can still be added to a time without an overflow."""
+"""The maximum duration in seconds, about 300 years. Adding it to a point in time does not yet cause an overflow."""
 
 MAX_REASON_LENGTH = 10_000
 """Maximum number of characters of a reason, as text or as JSON."""
 
 
 def _drop_if_too_long(reason: dict[str, Any] | None) -> dict[str, Any] | None:
-    """Removes a reason that is too long. The report still has its text."""
+    """Replaces a structured reason that is too long with None. A report still has the reason as text, in `detail`."""
     if reason is not None and len(json.dumps(reason)) > MAX_REASON_LENGTH:
         return None
     return reason
@@ -110,7 +110,17 @@ class CheckReport(AssignedCheck):
         since = now - self.ago
         expires = now + min(self.lasts, max_lifetime)
         checked = 0.0 if self.checked is None else max(0.0, now - self.checked)
-        return Report(self.task, location, state, reason, since, expires, self.unable, checked, self.latency)
+        return Report(
+            self.task,
+            location,
+            state,
+            reason,
+            since,
+            expires,
+            unable=self.unable,
+            checked=checked,
+            latency=self.latency,
+        )
 
 
 Seconds = Annotated[float, Field(ge=0, le=MAX_SECONDS, allow_inf_nan=False)]
@@ -227,7 +237,8 @@ def previous_tallies(message: Mapping[str, Any], now: float) -> dict[tuple[Task,
     for fields in message.get("reports", ()):
         report = CheckReport.model_validate(fields)
         since = now - report.ago
-        tallies[report.task, report.endpoint] = Tally(TaskState(report.state), 0, since, text(report.detail))
+        tally = Tally(TaskState(report.state), failures=0, since=since, reason=text(report.detail))
+        tallies[report.task, report.endpoint] = tally
     return tallies
 
 

@@ -32,7 +32,7 @@ class Assignment:
 def assignments_of(
     config: Config, location: str, names: Iterable[str] | None = None, resolutions: Resolutions = NOTHING_RESOLVED
 ) -> dict[Task, Assignment]:
-    """The tasks that this location runs: the monitor of each names this location, or no location at all.
+    """The tasks that this location runs. It runs a task if the task's monitor names this location, or names none.
 
     With `names`, only the tasks of these addresses.
     """
@@ -63,7 +63,7 @@ def expected_of(
 ) -> dict[Task, ExpectedTask]:
     """Every task with the locations that run it.
 
-    These are the locations that its monitor names. If it names none, they are all locations and `local_location`.
+    If the task's monitor names locations, these run it. Otherwise all locations do, including `local_location`.
     With `names`, only the tasks of these addresses are returned.
     """
     everywhere = config.locations | {local_location}
@@ -82,23 +82,28 @@ def expected_of(
     expected = {}
     for address in _addresses(config, names):
         for task, endpoint in checked_endpoints(address, config, resolutions).items():
-            common = by_monitor[task.monitor]
-            request = endpoint, task.ip, task.port, common.request
+            of_monitor = by_monitor[task.monitor]
+            request = endpoint, task.ip, task.port, of_monitor.request
             expected[task] = ExpectedTask(
-                common.failure_rate, common.places, common.runs_here, request, common.keeps_tie, common.by_line
+                of_monitor.failure_rate,
+                of_monitor.places,
+                of_monitor.runs_here,
+                request,
+                of_monitor.keeps_tie,
+                of_monitor.by_line,
             )
     return expected
 
 
 def line_rules(monitor: Monitor, lines: ByLine[frozenset[str]], config: Config) -> LineRules:
     """How the locations on these lines judge the tasks of a monitor."""
-    running = []
+    running_by_line = []
     for line, locations in lines:
         if monitor.places:
             locations = locations.intersection(monitor.places)
         if locations:
-            running.append((line, locations))
-    return LineRules(tuple(running), monitor.failure_rate, lasts(monitor), config.settings.stale_seconds)
+            running_by_line.append((line, locations))
+    return LineRules(tuple(running_by_line), monitor.failure_rate, lasts(monitor), config.settings.stale_seconds)
 
 
 def changed_checks(before: Config, after: Config) -> Collection[str]:
@@ -118,7 +123,8 @@ def changed_checks(before: Config, after: Config) -> Collection[str]:
 
 
 def is_judged_otherwise(before: Config, after: Config) -> bool:
-    """Whether any verdict may differ, because settings changed, or a location is new, gone or on other lines."""
+    """Whether the same reports may now give other verdicts. That is so if settings for judging have changed, or if a
+    location is new, gone or on other lines."""
     old_lines = _lines(before, {*before.locations, *before.found_lines})
     new_lines = _lines(after, {*after.locations, *after.found_lines})
     return (

@@ -26,10 +26,11 @@ class Tick:
     begins: float
 
     def next(self, gap: float, interval: float, now: float, chance: float) -> Tick:
-        """The next check, `gap` seconds later. `chance` is a random number from 0 to 1 for the delay.
+        """The tick of the next check, `gap` seconds after this one. `chance` is a random number from 0 to 1 that
+        determines the jitter.
 
-        The time that a check takes does not delay the next one. After a pause of a whole interval, missed checks are
-        skipped.
+        The time that a check takes does not delay the next check. If the next check is overdue by a whole `interval`,
+        the missed checks are skipped.
         """
         due = self.due + gap
         if now >= due + interval:
@@ -40,7 +41,7 @@ class Tick:
 
 
 def phase(task: Task, location: str) -> float:
-    """The time between the first and the second check of a task, as a part of the interval: above 0, at most 1.
+    """The time between the first and the second check of a task, as a fraction of the interval: above 0, at most 1.
 
     It spreads tasks that are assigned together over the interval, and is always the same for a task and location.
     """
@@ -72,8 +73,8 @@ class Turn(Enum):
 class CheckQueue(Generic[T]):
     """Checks that are not due yet or wait for their turn. All times are from one monotonic clock.
 
-    Without turns, an overloaded process would check all other servers before it confirms a failure. And thousands of
-    new servers, all due at once, would delay the checks of the servers that are in use.
+    A turn is a priority; see `Turn`. Without priorities, an overloaded process would check all other servers before it
+    confirms a failure. And thousands of new servers, all due at once, would delay the checks of the servers in use.
     """
 
     def __init__(self) -> None:
@@ -81,19 +82,19 @@ class CheckQueue(Generic[T]):
         self._numbers = count()
         self._repeated = 0  # repeated checks since the last first check of a new task
         self.holds_new = False
-        """Whether new tasks have to wait."""
+        """While this is True, checks with the turn NEW are not started."""
 
     def put(self, check: T, due: float, turn: Turn) -> None:
-        """Adds a check. Among those with the same turn the order is that of `due`."""
+        """Adds a check. Checks with the same turn are taken in the order of `due`."""
         heappush(self._waiting[turn], (due, next(self._numbers), check))
 
     def take(self, now: float) -> T | None:
         """Removes and returns the next check that is due; None if there is none."""
-        due = [turn for turn in self._ready_turns() if self._first_due(turn) <= now]
-        if not due:
+        due_turns = [turn for turn in self._ready_turns() if self._first_due(turn) <= now]
+        if not due_turns:
             return None
-        turn = due[0]
-        if due == [Turn.REPEATS, Turn.NEW]:
+        turn = due_turns[0]
+        if due_turns == [Turn.REPEATS, Turn.NEW]:
             self._repeated += 1
             is_late = now - self._first_due(Turn.REPEATS) > LATE_SECONDS
             period = NEW_TASK_PERIOD_IF_LATE if is_late else NEW_TASK_PERIOD

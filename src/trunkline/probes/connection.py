@@ -23,10 +23,11 @@ MAX_BUFFERED_BYTES = 65_536
 """Maximum number of received bytes that are buffered. Reading from the server is paused above this."""
 
 MAX_CONTEXTS = 4096
-"""Number of different TLS settings that are cached."""
+"""The maximum number of TLS contexts that are cached, one for each combination of TLS settings."""
 
 _NO_NAME = "0.0.0.0"
-"""As the server name, this leaves SNI out of the handshake: an IP address is never sent (RFC 6066 section 3)."""
+"""Passing this as the server name makes the handshake omit SNI, because IP addresses are never sent in SNI (RFC 6066
+section 3)."""
 
 PERMISSIVE_CIPHERS = "DEFAULT:@SECLEVEL=0"
 """OpenSSL's default ciphers, including those without forward secrecy or with SHA-1. Level 0 permits keys and signatures
@@ -37,7 +38,8 @@ SECURE_CIPHERS = "DEFAULT:@SECLEVEL=2"
 are verified."""
 
 _LEGACY_SERVER_CONNECT = 0x4
-"""SSL_OP_LEGACY_SERVER_CONNECT permits servers without secure renegotiation (RFC 5746). Python 3.12 added the name."""
+"""SSL_OP_LEGACY_SERVER_CONNECT, which permits servers without secure renegotiation (RFC 5746). The module `ssl` has a
+constant for it only since Python 3.12."""
 
 _VERIFY_FLAGS = ssl.VERIFY_X509_TRUSTED_FIRST | ssl.VERIFY_X509_PARTIAL_CHAIN
 """The flags that curl uses: a trusted intermediate certificate is enough. VERIFY_X509_STRICT, a default since Python
@@ -139,7 +141,8 @@ async def connect(
 
 
 def _is_valid_sni(name: str) -> bool:
-    """Whether the name can be sent as SNI. Earlier versions accepted host names with an empty or too long label."""
+    """Whether the name can be sent as SNI. Host names stored by earlier releases may have an empty or
+    overlong label."""
     try:
         name.encode("idna")
     except UnicodeError:
@@ -192,7 +195,7 @@ def tls_context(
         context.options |= _LEGACY_SERVER_CONNECT
         context.set_ciphers(PERMISSIVE_CIPHERS)
     try:
-        if ca_certificate:  # Python refuses other scripts, even in the comments between certificates
+        if ca_certificate:  # Python refuses non-ASCII characters, even in the comments between certificates
             context.load_verify_locations(cadata=ca_certificate.encode("ascii", "replace").decode())
         elif verify:
             context.load_default_certs()
@@ -205,7 +208,8 @@ def tls_context(
 
 
 def _load_client_certificate(context: ssl.SSLContext, certificates_and_key: str) -> None:
-    """Python reads keys only from files. This file is in memory, so that the key does not reach the disk."""
+    """Loads the certificates and the key. Python reads keys only from files, so this creates a file in memory, and the
+    key never reaches the disk."""
     with os.fdopen(os.memfd_create("client-certificate"), "w", encoding="utf-8") as file:
         file.write(certificates_and_key)
         file.flush()

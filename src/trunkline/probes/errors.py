@@ -55,7 +55,7 @@ _LOCAL_ERRORS = {
     errno.EAFNOSUPPORT: ("no_address_family", LocalCause.NO_ROUTE),
     errno.EPERM: ("not_permitted", LocalCause.NO_ROUTE),
 }
-"""The reason and cause of each error of this machine.
+"""For each error that this machine causes itself: the reason code and the LocalCause.
 
 NO_ROUTE affects only some addresses. The other causes affect every check.
 """
@@ -63,8 +63,8 @@ NO_ROUTE affects only some addresses. The other causes affect every check.
 NAME_UNKNOWN = frozenset(
     getattr(socket, name) for name in ("EAI_NONAME", "EAI_NODATA", "EAI_ADDRFAMILY") if hasattr(socket, name)
 )
-"""Errors of getaddrinfo() if the name does not exist or has no address. All other errors mean that the lookup failed,
-and do not show whether the resolver or the DNS servers of the name are the cause."""
+"""The errors of getaddrinfo() that mean that the name does not exist or has no address. All other errors mean that the
+lookup failed; they do not show whether the resolver or the DNS servers of the name are the cause."""
 
 _UNREACHABLE = (errno.ENETUNREACH, errno.EHOSTUNREACH, errno.ENETDOWN, errno.EHOSTDOWN, errno.EACCES, errno.EINVAL)
 """The system's errors if this machine has no route, or if a router reports that the host is unreachable."""
@@ -89,7 +89,7 @@ _HANDSHAKE_ERRORS = {
     "SSLV3_ALERT_CERTIFICATE_REVOKED": "tls_client_certificate_refused",
     "SSLV3_ALERT_UNSUPPORTED_CERTIFICATE": "tls_client_certificate_refused",
 }
-"""The reasons for OpenSSL's names of errors. The first four are for a response that is not TLS."""
+"""The reason code for each of OpenSSL's error names. The first four errors mean that the response is not TLS."""
 
 _CERTIFICATE_ERRORS: Mapping[int, str] = {
     9: "certificate_not_yet_valid",
@@ -101,7 +101,7 @@ _CERTIFICATE_ERRORS: Mapping[int, str] = {
     62: "certificate_of_other_name",
     64: "certificate_of_other_name",
 }
-"""The reasons for OpenSSL's results of a verification, X509_V_ERR_…"""
+"""The reason code for each of OpenSSL's verification results (the constants X509_V_ERR_…)."""
 
 
 def describe_error(error: Exception) -> Reason:
@@ -153,7 +153,7 @@ def is_unreachable(error: BaseException) -> bool:
 
 
 def has_no_source(error: BaseException) -> bool:
-    """Whether this machine had no free port or no source address. The system has the same error for both."""
+    """Whether this machine had no free port or no source address. The system reports both as EADDRNOTAVAIL."""
     return any(_system_errno(cause) == errno.EADDRNOTAVAIL for cause in _causes(error))
 
 
@@ -174,7 +174,7 @@ def _causes(error: BaseException) -> Iterator[BaseException]:
 
 
 def reason_of_tls_error(error: ssl.SSLError) -> Reason:
-    """Why the handshake failed. Errors without a reason of their own keep OpenSSL's message."""
+    """Why the handshake failed. For errors that have no reason code of their own, OpenSSL's message is quoted."""
     if isinstance(error, ssl.SSLCertVerificationError):
         return Reason("certificate_untrusted", error=_certificate_problem(error))
     error_name = getattr(error, "reason", None) or error.strerror or str(error)

@@ -30,7 +30,8 @@ REDIRECTS = (301, 302, 303, 307, 308)
 DEFAULT_HEADERS = {"User-Agent": "trunkline", "Accept": "*/*", "Accept-Encoding": "identity", "Connection": "close"}
 
 CONNECT_DELAY = 0.25
-"""Seconds after which the next address of another host is tried as well, as RFC 8305 section 5 recommends."""
+"""When a redirect leads to a host with several addresses: the seconds after which the next address is tried in
+parallel, as RFC 8305 section 5 recommends."""
 
 _URL_CHARACTERS = "".join(map(chr, range(0x21, 0x7F)))
 """Printable ASCII without the space. A URL contains these characters unchanged; all others are percent-encoded."""
@@ -62,8 +63,8 @@ async def send_request(request: HttpRequest, target: Target) -> HttpReply:
     if request.redirects:  # the body of a redirect is not needed
         request = replace(request, enough=partial(_is_redirect_or, request.enough))
     began = monotonic()
-    first = _first_hop(request, target, await target.address())
-    hop = first
+    first_hop = _first_hop(request, target, await target.address())
+    hop = first_hop
     for _ in range(1 + request.redirects):
         try:
             reply = await _send(hop, target, began)
@@ -71,7 +72,7 @@ async def send_request(request: HttpRequest, target: Target) -> HttpReply:
             reply = await _send(hop, target, began)
         if not request.redirects or not _is_redirect(reply):
             return reply
-        hop = _next_hop(hop, first, reply)
+        hop = _next_hop(hop, first_hop, reply)
     raise BadReply(Reason("redirects", count=request.redirects))
 
 
@@ -84,7 +85,8 @@ def _is_redirect_or(enough: Callable[[HttpReply], bool], reply: HttpReply) -> bo
 
 
 def headers_from(environment: Mapping[str, str], variables: Mapping[str, str]) -> dict[str, str]:
-    """The headers with the values of their variables; raises CannotProbe if one is not set or cannot be sent."""
+    """Reads the values of headers from environment variables. `variables` maps each header to the name of its variable.
+    Raises CannotProbe if a variable is not set, or if its value cannot be sent in a header."""
     headers = {name: environment.get(variable, "").strip() for name, variable in variables.items()}
     for name, value in headers.items():
         if not value:
@@ -127,7 +129,7 @@ async def _connect(hop: _Hop, target: Target, alpn: str) -> Connection:
             return error
 
     results = await try_in_turn(addresses, attempt, _is_connected, CONNECT_DELAY, _close)
-    *_, last = results.values()
+    *_, last = results.values()  # a connection, if there is one, comes last
     if isinstance(last, Connection):
         return last
     errors = [result for result in results.values() if isinstance(result, Exception)]
@@ -177,8 +179,8 @@ def _next_hop(hop: _Hop, first: _Hop, reply: HttpReply) -> _Hop:
 
     It goes to the checked endpoint if the host is the same as in the first request; other hosts are resolved.
 
-    The monitor's headers and body may contain secrets. They are not sent to other hosts, nor from HTTPS to HTTP. Its
-    TLS name and client certificate are only for the first host.
+    The monitor's headers and body may contain secrets. They are not sent to other hosts, nor after a redirect from
+    HTTPS to HTTP. The monitor's TLS name and client certificate are used only for the first host.
     """
     location = quote(reply.headers["location"].encode("latin-1"), safe=_URL_CHARACTERS)
     try:
@@ -194,7 +196,7 @@ def _next_hop(hop: _Hop, first: _Hop, reply: HttpReply) -> _Hop:
     is_first_host = name == first.name
     has_original_headers = hop.request.headers is first.request.headers
     is_downgrade = hop.scheme == "https" and url.scheme == "http"
-    trusted = is_first_host and has_original_headers and not is_downgrade
+    may_send_secrets = is_first_host and has_original_headers and not is_downgrade
     becomes_get = _becomes_get(hop.request.method, reply.status)
     path = url.path or "/"
     tls = first.request.tls or TlsOptions()
@@ -205,8 +207,8 @@ def _next_hop(hop: _Hop, first: _Hop, reply: HttpReply) -> _Hop:
         target=f"{path}?{url.query}" if url.query else path,
         method="GET" if becomes_get else hop.request.method,
         tls=tls if url.scheme == "https" else None,
-        headers=first.request.headers if trusted else {},
-        body=hop.request.body if trusted and not becomes_get else b"",
+        headers=first.request.headers if may_send_secrets else {},
+        body=hop.request.body if may_send_secrets and not becomes_get else b"",
     )
     return _Hop(url.scheme, host, name, port, first.address if is_first_host else None, request)
 
@@ -220,10 +222,10 @@ def _becomes_get(method: str, status: int) -> bool:
 
 def _host_of(url: SplitResult) -> tuple[str, str]:
     """The value of the Host header, and the host without the port. Both are normalized like the monitor's host."""
-    written = url.hostname or ""
-    plain = unquote(written)
-    normal = normal_host_name(plain)
-    name = written if normal == plain else normal
+    written_name = url.hostname or ""
+    unquoted_name = unquote(written_name)
+    normal_name = normal_host_name(unquoted_name)
+    name = written_name if normal_name == unquoted_name else normal_name
     host = _bracketed(name)
     if url.port:
         host += f":{url.port}"

@@ -87,7 +87,7 @@ class _Reply:
 
     @property
     def is_whole(self) -> bool:
-        """Whether everything that is needed has been received."""
+        """Whether the head has arrived, and either the whole body or as much of it as is needed."""
         return self.head is not None and (len(self._content) >= self._needed or self._body.is_whole)
 
     def so_far(self, began: float) -> HttpReply:
@@ -107,15 +107,15 @@ class _Reply:
 
     def _take_head(self, data: bytes) -> None:
         """Adds data to the head. Interim responses (1xx) are skipped (RFC 9110 section 15.2)."""
-        searched = len(self._data)
+        searched_size = len(self._data)
         self._data += data
-        while end := end_of_head(self._data, searched):
+        while end := end_of_head(self._data, searched_size):
             self._require_short_head(end)
             self._head_bytes = bytes(self._data[:end])
             head = read_head(self._head_bytes)
             del self._data[:end]
             self._parsed_size += end
-            searched = 0
+            searched_size = 0
             if head.status == SWITCHING_PROTOCOLS:
                 raise BadReply(Reason("http_switches"))
             if head.status >= 200:
@@ -142,7 +142,8 @@ class _Reply:
         self._content += self._decode(encoded, missing)
 
     def _end(self) -> None:
-        """Handles the end of the connection. Some servers end the headers in this way, and curl accepts that too."""
+        """Handles the end of the connection. Some servers close it in place of the blank line after the headers. That
+        is accepted if no body is needed, as curl accepts it too."""
         if not (self._parsed_size or self._data):
             raise HungUp(Reason("hung_up"))
         if not self.head and not self._needed and b"\n" in self._data:
@@ -176,7 +177,7 @@ def _unchanged(data: bytes, max_size: int) -> bytes:
 
 
 class _Inflate:
-    """Decodes gzip or deflate. The first bytes show the format, because some servers declare a wrong one."""
+    """Decodes gzip or deflate. The format is detected from the first bytes, because some servers declare it wrongly."""
 
     def __init__(self, coding: str) -> None:
         self._coding = coding

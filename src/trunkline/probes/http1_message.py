@@ -1,6 +1,6 @@
 """Reads HTTP/1.1 responses as curl and browsers do: status line, headers, and how the body is divided (RFC 9112).
 
-Many servers send headers that a strict parser refuses. Only what is ambiguous is an error here.
+Many servers send headers that a strict parser refuses. This parser refuses only responses that are ambiguous.
 """
 
 from __future__ import annotations
@@ -34,7 +34,8 @@ TLS_RECORDS = (b"\x15\x03", b"\x16\x03")
 """The first bytes of a TLS alert and of a TLS handshake (RFC 8446 section 5.1)."""
 
 _SIZE_LINE = re.compile(rb"(?:\r?\n)?([0-9A-Fa-f]{1,16})[ \t]*(?:;[^\n]*)?\r*\n")
-"""The line that begins a chunk: the line end of the previous chunk, the size in hexadecimal digits, and extensions."""
+"""The line that begins a chunk. It matches the line end of the previous chunk, the size in hexadecimal digits, and any
+chunk extensions."""
 
 MAX_SIZE_LINE_BYTES = 16_384
 """Maximum number of bytes of the line with the size of a chunk, including its extensions."""
@@ -123,9 +124,9 @@ def _length(written: str | None) -> int | None:
 def body_of(head: Head, method: str) -> _Sized | _Chunked:
     """The body of a response to a request with that method.
 
-    `take` returns the body's part of the next data from the server, and raises BadReply if the framing is invalid.
-    `is_whole` says that the body has ended. `needs_end` says that the body is incomplete if the connection closes
-    before `is_whole` is set.
+    The returned object has a method `take`, which is given the next data from the server and returns the part that
+    belongs to the body. It raises BadReply if the framing is invalid. `is_whole` says that the body has ended.
+    `needs_end` says that the body is incomplete if the connection closes before `is_whole` is set.
     """
     if method == "HEAD" or head.status in STATUSES_WITHOUT_BODY:
         return _Sized(0)
@@ -150,7 +151,7 @@ class _Sized:
 
 
 class _Chunked:
-    """A body in chunks, each with its size. What follows the last one is not read."""
+    """A body in chunks, each preceded by its size. Trailers after the last chunk are not read."""
 
     def __init__(self) -> None:
         self._rest = b""  # the beginning of an incomplete size line
@@ -166,7 +167,7 @@ class _Chunked:
             if not self._left:
                 size_line = _SIZE_LINE.match(data, position)
                 if not size_line:
-                    if not parts:  # otherwise the content that has arrived is judged first
+                    if not parts:  # if there is content, return it first: it may be enough to judge the response
                         _require_size_line(data[position:])
                     break
                 self._left = int(size_line[1], 16)

@@ -1,7 +1,7 @@
 """HTTP/2 without an upgrade from HTTP/1.1 (RFC 9113).
 
-h2 refuses everything that follows a GOAWAY frame, although servers that shut down send one and then finish their
-responses (section 6.8). So frames are split here, and GOAWAY frames are handled here.
+The library h2 refuses everything that follows a GOAWAY frame. But a server that shuts down sends GOAWAY and then
+finishes its responses (section 6.8). So this module splits the data into frames, and handles GOAWAY frames itself.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ GOAWAY_FIELDS_BYTES = 8
 """Minimum payload of a GOAWAY frame: four bytes for the last stream, and four for the error code."""
 
 MAX_FRAME_BYTES = 16_384
-"""Maximum payload of a frame in bytes. This is the default; we do not allow the server more."""
+"""Maximum payload of a frame in bytes. This is the protocol's default, and checks never announce a larger limit."""
 
 # Frame types.
 SETTINGS = 4
@@ -86,7 +86,7 @@ def _receive(http: H2Connection, frame: bytes, reply: _Reply) -> None:
     if frame_type == GOAWAY and len(frame) >= FRAME_HEADER_BYTES + GOAWAY_FIELDS_BYTES:
         last_stream = int.from_bytes(frame[9:13]) & 0x7FFF_FFFF  # the highest bit is reserved
         error_code = int.from_bytes(frame[13:17])
-        _shutdown(last_stream, error_code)
+        _handle_goaway(last_stream, error_code)
         return
     try:
         events = http.receive_data(frame)
@@ -98,8 +98,8 @@ def _receive(http: H2Connection, frame: bytes, reply: _Reply) -> None:
             http.acknowledge_received_data(event.flow_controlled_length, STREAM)
 
 
-def _shutdown(last_stream: int, code: int) -> None:
-    """Handles a GOAWAY frame. If it has no error, the server still answers all streams up to `last_stream`."""
+def _handle_goaway(last_stream: int, code: int) -> None:
+    """Handles a GOAWAY frame. If its `code` is NO_ERROR, the server still answers all streams up to `last_stream`."""
     if code != ErrorCodes.NO_ERROR:
         raise BadReply(Reason("http2_aborted", error=_error_name(code)))
     if last_stream < STREAM:
@@ -154,7 +154,8 @@ class _Reply:
     complete: bool = False
 
     def take(self, event: Event) -> None:
-        """Adds an event, unless the response is complete: many servers reset the stream after it (section 8.1)."""
+        """Adds an event. Events after a complete response are ignored, because many servers then reset the stream
+        (section 8.1)."""
         if self.complete or getattr(event, "stream_id", STREAM) != STREAM:
             return
         match event:

@@ -27,7 +27,7 @@ class LocalCause(StrEnum):
 
 
 WANTED_DESCRIPTORS = 65_536
-"""The soft limit to set. The system's default is low only for the sake of programs that use select()."""
+"""The soft limit of file descriptors to set. The system's default is low only to protect programs that use select()."""
 
 RESERVED_DESCRIPTORS = 16
 """Descriptors that checks do not use, so that the API, alerts and the store still work when all others are in use."""

@@ -48,7 +48,7 @@ REFERENCE_TIMEOUT = 1.0
 """Seconds within which a reference has to respond."""
 
 REFERENCE_PACKETS = 2
-"""Number of packets of a ping. One reply is enough."""
+"""The number of packets in a ping of a reference. One reply is enough."""
 
 _DISCARD_PORT = 9
 """The port that require_route connects its UDP socket to. Any port works, because nothing is sent."""
@@ -96,11 +96,11 @@ class NetworkProber:
 
 
 class _Outcome(NamedTuple):
-    """The result of a check. `is_unreachable`: there was no sign of the server, so the network of this machine may be
-    the cause."""
+    """The result of a check."""
 
     observation: Observation
     is_unreachable: bool = False
+    """Whether there was no sign of the server at all, so that the network of this machine may be the cause."""
 
 
 async def _check_name(monitor: Monitor, target: Target, seconds: float) -> _Outcome:
@@ -138,9 +138,10 @@ def _passes(result: _Outcome | CannotProbe | None) -> bool:
 def _summary(results: Mapping[str, _Outcome | CannotProbe | None]) -> _Outcome:
     """The outcome for a name from the results of its addresses; see try_in_turn.
 
-    Addresses that this machine has no route to count only if there are no others.
+    If this machine has no route to an address, CannotProbe is raised only if no other address of the name could be
+    checked.
     """
-    *_, last = results.values()
+    *_, last = results.values()  # a result that passes, if there is one, comes last
     if isinstance(last, _Outcome) and last.observation.ok:
         failures = {address: result for address, result in results.items() if result is not last}
         reason = several([last.observation.reason, *_failure_reasons(failures)])
@@ -156,7 +157,7 @@ def _summary(results: Mapping[str, _Outcome | CannotProbe | None]) -> _Outcome:
 
 
 def _failure_reasons(results: Mapping[str, _Outcome | CannotProbe | None]) -> Sequence[Reason]:
-    """Why addresses failed: each reason once, with its addresses."""
+    """Why addresses failed. Addresses that failed for the same reason are listed together."""
     by_reason: defaultdict[Reason, list[str]] = defaultdict(list)
     for address, result in results.items():
         match result:
@@ -246,8 +247,9 @@ def require_route(address: str) -> None:
         with socket.socket(family_of(address), socket.SOCK_DGRAM) as udp:
             udp.connect((address, _DISCARD_PORT))
     except OSError as error:
-        if error.errno != errno.EADDRNOTAVAIL:  # which means that this machine has no source address for the route
-            describe_error(error)  # raises CannotProbe if the error is not about routes
+        # EADDRNOTAVAIL means here that this machine has no source address for the route, which counts as no route.
+        if error.errno != errno.EADDRNOTAVAIL:
+            describe_error(error)  # raises CannotProbe for other local causes, such as a lack of descriptors
         raise CannotProbe(Reason("no_route", address=str(address)), LocalCause.NO_ROUTE) from error
 
 
@@ -300,8 +302,8 @@ class References:
                 task.cancel()
 
     async def _responds(self, reference: Reference) -> bool:
-        """Whether a reference responds. Also True if this process cannot test it, as that says nothing about the
-        network."""
+        """Whether a reference responds. Also True if this process cannot run the test, because that is no evidence that
+        the network is down."""
         try:
             return await _test(reference)
         except CannotProbe as error:

@@ -56,23 +56,21 @@ Resolve = Callable[[str, socket.AddressFamily], Addresses]
 
 @dataclass(eq=False, slots=True)
 class _Lookup:
-    """The lookup of one name.
-
-    result           the addresses or the error
-    begun            when it began; None while it waits for a thread
-    waiting          the number of checks that wait for the result
-    others_resolved  the resolver resolved another name in the meantime, so it works
-    timed_out        a check has stopped waiting for the result
-    is_test          it only tests the resolver: no check needs the result
-    """
+    """The lookup of one name."""
 
     key: Key
     result: asyncio.Future[Addresses | Exception]
+    """The addresses, or the error."""
     begun: float | None = None
+    """When the lookup began; None while it waits for a thread."""
     waiting: int = 1
+    """The number of checks that wait for the result."""
     others_resolved: bool = False
+    """Whether the resolver has resolved another name in the meantime, which shows that it works."""
     timed_out: bool = False
+    """Whether a check has stopped waiting for the result."""
     is_test: bool = False
+    """Whether the lookup only tests the resolver, and no check needs its result."""
 
     @property
     def name(self) -> str:
@@ -111,7 +109,7 @@ class Unanswered:
 
     @property
     def names(self) -> frozenset[str]:
-        """The names without a response. If no name that is looked up gets a response, the resolver is down. Otherwise
+        """The names without a response. If these are all the names that are looked up, the resolver is down. Otherwise
         the cause may be the DNS servers of these names."""
         return frozenset(self._begun)
 
@@ -138,8 +136,8 @@ HOSTS = Path("/etc/hosts")
 
 
 def names_in_hosts_file() -> frozenset[str]:
-    """The current names in the file, in lower case; empty if it cannot be read. They resolve without DNS, so they do
-    not show whether the resolver works."""
+    """The names that are now in the hosts file, in lower case; empty if the file cannot be read. These names resolve
+    without DNS, so their lookups do not show whether the resolver works."""
     with suppress(OSError):
         return _names(HOSTS.stat().st_mtime_ns)
     return frozenset()
@@ -147,7 +145,7 @@ def names_in_hosts_file() -> frozenset[str]:
 
 @lru_cache(1)
 def _names(modified: int) -> frozenset[str]:
-    """Reads the hosts file; see hosts(5). `modified` makes the cache depend on the file's time."""
+    """Reads the hosts file; see hosts(5). `modified` is the file's modification time, and is only the cache key."""
     names: set[str] = set()
     for line in HOSTS.read_text(errors="replace").splitlines():
         entry, _, _comment = line.partition("#")
@@ -178,12 +176,12 @@ class Resolver:
         self.unanswered = Unanswered()
         self._needs_test = False
         self._last_outage = (0.0, 0.0)
-        """When the resolver last stopped responding, and when the first lookup began that succeeded after that."""
+        """The start and the end of the resolver's last outage. The end is when the first successful lookup began."""
 
     async def resolve(self, name: str, family: socket.AddressFamily) -> Addresses:
         """The addresses of a name, at least one. Simultaneous calls for the same name share one lookup.
 
-        While the resolver does not respond, these are the last known ones, so that health checks continue.
+        While the resolver does not respond, the last known addresses are returned, so that health checks continue.
 
         Raises socket.gaierror. If the caller's time limit cancels this, the CancelledError has a cause: BadReply if the
         DNS servers of the name do not respond, or CannotProbe if the resolver does not.
@@ -355,11 +353,11 @@ def _is_name_unknown(result: object) -> bool:
     return getattr(result, "errno", None) in NAME_UNKNOWN
 
 
-def _remember(known: dict[Key, T], key: Key, value: T) -> None:
+def _remember(entries: dict[Key, T], key: Key, value: T) -> None:
     """Adds an entry, and removes the oldest one if there are too many."""
-    known[key] = value
-    if len(known) > MAX_NAMES:
-        del known[next(iter(known))]
+    entries[key] = value
+    if len(entries) > MAX_NAMES:
+        del entries[next(iter(entries))]
 
 
 _RESOLVERS: WeakKeyDictionary[asyncio.AbstractEventLoop, Resolver] = WeakKeyDictionary()

@@ -33,14 +33,14 @@ FIRST_ROUND_GAP = 1.0
 """Seconds between the checks of a task that has no result yet, so that a node can start soon."""
 
 TIMER_ROUNDING = 0.0005
-"""Seconds by which a timer may fire too early, because uvloop rounds to milliseconds."""
+"""Seconds that are added to each timer. uvloop rounds to milliseconds, so a timer may fire this much too early."""
 
 SECONDS_PER_EXTRA_START = 0.0005
-"""For each period of this length that an iteration of the event loop takes, one extra check is started. While other
-threads compute, an iteration takes milliseconds."""
+"""Each iteration of the event loop starts one check, plus one more for each period of this length that the iteration
+took. This keeps checks on time while other threads compute, which makes an iteration take milliseconds."""
 
 MAX_STARTED = 64
-"""Maximum number of checks that are started at the same time."""
+"""The maximum number of checks that are started in one iteration of the event loop."""
 
 Tallies = Mapping[tuple[Task, str], Tally]
 """The state of the checks, by task and endpoint."""
@@ -48,18 +48,19 @@ Tallies = Mapping[tuple[Task, str], Tally]
 
 @dataclass(slots=True, eq=False)
 class _Check:
-    """An assigned task. `tick` is the time of its next check, and `gap` the seconds from then to the check after it.
-
-    `turn` is the priority of the next check. `running` is the running check, if any.
-    """
+    """An assigned task, with its schedule."""
 
     task: Task
     assignment: Assignment
     rules: Rules
     tick: Tick
+    """The time of the next check."""
     gap: float
+    """The seconds from the next check to the check after it."""
     turn: Turn
+    """The priority of the next check."""
     running: asyncio.Task[None] | None = None
+    """The check that is running now, if any."""
     removed: bool = False
 
 
@@ -121,7 +122,8 @@ class CheckScheduler:
         self._remembered = set(tallies)
 
     def last_reports(self) -> list[Report]:
-        """Reports with the loaded state of the assigned tasks. Each report expired at the time of its last check."""
+        """Reports with the loaded state of the assigned tasks. They are already expired: each expires at the time of
+        its task's last check."""
         now = time.time()
         reports = []
         for task, endpoint in self.endpoints.items():
@@ -141,7 +143,8 @@ class CheckScheduler:
                 self._plan_start(inf)
 
     def assign(self, assignments: Mapping[Task, Assignment], in_place_of: Iterable[Task] | None = None) -> None:
-        """Sets the tasks to run. They replace the tasks `in_place_of`, or all if that is None. Only while `running`.
+        """Sets the tasks to run. They replace the tasks in `in_place_of`, or all tasks if that is None. Call this only
+        inside the context `running`.
 
         Tasks that did not change are not restarted. If only the monitor of a task changed, its state is kept, so an
         address that was down stays down until a check succeeds.
@@ -163,7 +166,7 @@ class CheckScheduler:
 
     @contextmanager
     def without_new_tasks(self) -> Iterator[None]:
-        """Postpones the first checks of tasks that were added to others, until the context ends.
+        """Postpones the first checks of newly added tasks until the context ends.
 
         Thousands of such checks would delay the publication of their documents.
         """
@@ -187,8 +190,8 @@ class CheckScheduler:
         changed = [task for task in replaced if assignments.get(task) != self._assigned[task].assignment]
         for task in changed:
             endpoint = self._assigned[task].assignment.endpoint
-            new = assignments.get(task)
-            if new is None or new.endpoint != endpoint:
+            new_assignment = assignments.get(task)
+            if new_assignment is None or new_assignment.endpoint != endpoint:
                 self._tallies.pop((task, endpoint), None)
         self._remove(changed)
 
@@ -293,14 +296,24 @@ class CheckScheduler:
         # An old state, which no check has confirmed yet, must not outvote what other locations see now.
         is_old = (task, endpoint) in self._remembered and not unable
         expires = 0.0 if is_old else time.time() + lasts(monitor)
-        return Report(task, self._location, tally.state, tally.reason, tally.since, expires, unable, checked, latency)
+        return Report(
+            task,
+            self._location,
+            tally.state,
+            tally.reason,
+            since=tally.since,
+            expires=expires,
+            unable=unable,
+            checked=checked,
+            latency=latency,
+        )
 
 
 def rules_of(monitor: Monitor, waited: float = 0.0) -> Rules:
-    """The monitor's rules for counting.
+    """The rules by which the tally of this monitor counts failures and successes.
 
-    After a long time without a check, successes in a row are counted from the beginning. The time that a check `waited`
-    because this process is overloaded is not included: otherwise no server could recover on a busy node.
+    After a long gap between two checks, the count of successes starts again. The time that a check `waited` because
+    this process is overloaded does not count towards that gap: otherwise no server could recover on a busy node.
     """
     max_gap = lasts(monitor) + waited
     return Rules(monitor.evaluation_count, monitor.recovery_count, monitor.fail_back_delay, max_gap)

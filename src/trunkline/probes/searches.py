@@ -9,7 +9,7 @@ from functools import cache
 from typing import TypeVar
 
 MAX_COST_IN_LOOP = 100_000
-"""The cost of a search that takes at most about a millisecond."""
+"""Searches up to this cost run in the event loop, because they take at most about a millisecond."""
 
 Reply = TypeVar("Reply")
 Result = TypeVar("Result")

@@ -26,21 +26,19 @@ _FAMILY = {None: socket.AF_UNSPEC, "IPv4": socket.AF_INET, "IPv6": socket.AF_INE
 
 @dataclass(frozen=True, slots=True)
 class Target:
-    """Where a check connects to.
-
-    `endpoint` is an IP address or a domain name. `ip_version` selects A or AAAA records; None means either.
-
-    `destinations` are the networks that this process may connect to. `source` is the address that packets leave from;
-    if it is None, the system selects the address. `chosen` is the address of the endpoint to connect to; if it is
-    None, the first address is used.
-    """
+    """Where a check connects to."""
 
     endpoint: str
+    """An IP address or a domain name."""
     port: int
     ip_version: str | None = None
+    """Selects the A or the AAAA records of a domain name; None means both."""
     destinations: Destinations = DEFAULT
+    """The networks that this process may connect to."""
     source: str | None = None
+    """The local address that packets are sent from; None lets the system select it."""
     chosen: str | None = None
+    """The IP address of the endpoint to connect to; None means its first address."""
 
     @property
     def is_name(self) -> bool:
@@ -84,11 +82,12 @@ async def try_in_turn(
     delay: float,
     discard: Callable[[Result], object] = lambda result: None,
 ) -> dict[str, Result | None]:
-    """The result for each address that was tried, None if there is none yet. A result that `works` comes last.
+    """Tries the addresses until the result of one `works`. Returns the result for each address that was tried, or None
+    for an attempt that had not finished. A result that works comes last.
 
-    The next attempt begins when one has failed, or has taken `delay` seconds. The earlier attempts continue.
-    `attempt` gets the address, and the seconds since the first attempt began. Time in which this process was suspended
-    is not counted. `discard` gets results that came too late.
+    The next attempt begins when an attempt has failed, or after `delay` seconds. Earlier attempts continue meanwhile.
+    `attempt` is called with the address and the seconds since the first attempt began, not counting time in which this
+    process was suspended. `discard` is called with each result that arrives too late to be returned.
     """
     untried = list(reversed(addresses))
     running: dict[asyncio.Task[Result], str] = {}

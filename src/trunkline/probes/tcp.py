@@ -56,12 +56,12 @@ class _Conversation:
         """Connects, and sends the request."""
         address = await target.address()
         self._began = monotonic()
-        self.connection = await connect(address, target.port, self._request.tls, target.endpoint, "")
+        self.connection = await connect(address, target.port, self._request.tls, target.endpoint, alpn="")
         self._latency = monotonic() - self._began
         self.connection.write(self._request.send)
 
     async def read_reply(self) -> None:
-        """Reads until the request has enough, or the server closes the connection."""
+        """Reads until enough has arrived to judge the reply, or until the server closes the connection."""
         assert self.connection
         request = self._request
         while len(self._received) < request.read:
@@ -70,7 +70,7 @@ class _Conversation:
             except OSError:
                 if not self._received:
                     raise
-                return  # servers reset the connection after an error message if they have not read the request
+                return  # keep what has arrived: a server may send an error message and then reset the connection
             if not data:
                 return
             if not self._received:
@@ -96,7 +96,7 @@ class _Conversation:
                     pass
 
     def reply(self, *, is_late: bool) -> TcpReply:
-        """What has arrived. At the timeout, this includes data that came during a search."""
+        """The reply so far. If it `is_late`, it includes data that arrived while a pattern search was still running."""
         assert self.connection
         data = self._received + self.connection.unread if is_late else self._received
         return TcpReply(self._latency, data[: self._request.read], is_late)

@@ -7,16 +7,17 @@ from types import TracebackType
 from typing import Self
 
 MIN_PARTS = 10
-"""The least number of parts of a time limit. Each part has a timer of its own."""
+"""A time limit is divided into at least this many parts. Each part has a timer of its own."""
 
 MAX_PART_SECONDS = 0.25
 """Maximum length of a part in seconds, so that short pauses are detected within long limits too."""
 
 LAST_READ_SECONDS = 0.001
-"""Seconds from the end of the limit to the timeout, for one more iteration of the loop to read what has arrived."""
+"""Seconds between the end of the limit and the timeout. They give the event loop one more iteration to read data that
+has already arrived."""
 
 HARMFUL_PAUSE_SECONDS = 0.5
-"""Length of a pause in seconds that can break a connection or lose a datagram."""
+"""A pause of this process that lasts at least this many seconds can break a connection or lose a datagram."""
 
 
 class TimeLimit:
@@ -29,6 +30,7 @@ class TimeLimit:
 
     def __init__(self, seconds: float) -> None:
         self.lost = 0.0
+        """The seconds that were lost to pauses of this process, and that do not count towards the limit."""
         parts = max(MIN_PARTS, round(seconds / MAX_PART_SECONDS))
         self._part_seconds = seconds / parts
         self._parts_left = parts
@@ -58,12 +60,12 @@ class TimeLimit:
 
     def _end_part(self) -> None:
         now = self._loop.time()
-        late = now - self._ends
-        if late <= self._part_seconds / 2:
+        lateness = now - self._ends
+        if lateness <= self._part_seconds / 2:
             self._parts_left -= 1
             now = self._ends
         else:
-            self.lost += late
+            self.lost += lateness
             self._repeats_left -= 1
         if self._parts_left and self._repeats_left:
             self._begin_part(now)
@@ -71,4 +73,5 @@ class TimeLimit:
             self._timer = self._loop.call_later(LAST_READ_SECONDS, self._expire)
 
     def _expire(self) -> None:
-        self._timeout.reschedule(self._loop.time())  # after the tasks that were woken up in the last iteration
+        # Cancels in the next iteration, so that tasks that were just woken by data run first.
+        self._timeout.reschedule(self._loop.time())

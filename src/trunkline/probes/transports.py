@@ -82,8 +82,8 @@ def _open(family: socket.AddressFamily) -> socket.socket:
 class _Ping:
     """The packets of one check.
 
-    `sent_at` has the time when each packet was sent, `round_trips` the seconds until its reply. `error` is the last
-    error.
+    `sent_at` has the time at which each packet was sent, and `round_trips` the seconds until its reply arrived, both by
+    sequence number. `error` is the last error that occurred in sending or receiving.
     """
 
     icmp: socket.socket
@@ -135,7 +135,8 @@ def _echo_request(family: socket.AddressFamily, number: int, token: bytes) -> by
 
     The identifier is zero, unless the kernel sets it: replies are recognized by the token.
     """
-    packet = struct.pack("!BBHHH", _ECHO_REQUEST_TYPE[family], 0, 0, 0, number) + token
+    code = checksum = identifier = 0
+    packet = struct.pack("!BBHHH", _ECHO_REQUEST_TYPE[family], code, checksum, identifier, number) + token
     if family == socket.AF_INET6:
         return packet  # the kernel adds the checksum (RFC 3542 section 3.1)
     return packet[:2] + _checksum(packet).to_bytes(2) + packet[4:]

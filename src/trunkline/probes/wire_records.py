@@ -14,12 +14,12 @@ from dns.rdataclass import RdataClass
 
 MAX_NAME_BYTES = 255
 
-_HEADER = struct.Struct(">2xHHHHH")
-_QUESTION_TAIL = struct.Struct(">HH")
-_RECORD_TAIL = struct.Struct(">HHIH")
+_HEADER = struct.Struct(">2xHHHHH")  # the ID is skipped; flags, and the number of entries in each of four sections
+_QUESTION_TAIL = struct.Struct(">HH")  # type, class
+_RECORD_TAIL = struct.Struct(">HHIH")  # type, class, TTL, length of the data
 
 _MAX_LABEL_BYTES = 63
-_POINTER = 0xC0
+_POINTER = 0xC0  # a length byte of at least this value begins a compression pointer
 
 
 class WireQuestion(NamedTuple):
@@ -31,7 +31,7 @@ class WireQuestion(NamedTuple):
 
 
 class WireRecord(NamedTuple):
-    """A record, with a `name` like that of a question. `offset` is where its data begins in the message."""
+    """A record. Its `name` has the same form as in WireQuestion. `offset` is where its data begins in the message."""
 
     name: bytes
     type: int
@@ -56,7 +56,7 @@ class WireMessage(NamedTuple):
 
 
 def split_message(wire: bytes) -> WireMessage:
-    """Raises dnspython's FormError for an invalid message."""
+    """Splits a message into its flags and sections. Raises dnspython's FormError if the message is invalid."""
     try:
         flags, question_count, *record_counts = _HEADER.unpack_from(wire)
         offset = _HEADER.size
@@ -80,7 +80,7 @@ def split_message(wire: bytes) -> WireMessage:
 def read_name(wire: bytes, offset: int) -> tuple[bytes, int]:
     """The name at an offset, in lower case and without compression, and the offset that follows it."""
     name = b""
-    end = None
+    end = None  # the offset after the first pointer, which is where the name ends in the message
     pointer_limit = offset  # each pointer must lead further back than the previous one, so there are no loops
     while offset < len(wire) and len(name) < MAX_NAME_BYTES:
         length = wire[offset]

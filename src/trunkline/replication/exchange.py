@@ -45,7 +45,8 @@ class Exchange:
     """The loops that exchange everything except documents with one other node."""
 
     def __init__(self, node: Node, members: Members, other: RemoteNode, *, sends: bool = True) -> None:
-        """With `sends`, this node sends its reports and its line table, because the other node does not fetch them."""
+        """With `sends`, this node also pushes its reports and its line table. That is needed if the other node does not
+        fetch them itself."""
         self._node = node
         self._members = members
         self._other = other
@@ -70,8 +71,8 @@ class Exchange:
                 self._node.report_listeners.remove(self._queue.put)
 
     async def _repeat(self, step: Callable[[bool], Awaitable[None]]) -> None:
-        """Repeats a step forever. The step's argument is True at the start and after an error. Only the first of
-        several errors is logged."""
+        """Repeats a step forever. The step is called with True for its first run and for the run after an error. An
+        error is logged only if no step is failing already."""
         restarted = True
         while True:
             try:
@@ -88,8 +89,8 @@ class Exchange:
     def _text_for_log(self, error: TrunklineError) -> str:
         """The text of an error for the log.
 
-        A rejected token gets a remedy only among equal nodes, which learn each other's tokens from the shared
-        documents. On a replica, the store reports the remedy.
+        For a rejected token, the text includes a remedy only if the nodes are equal, because such nodes learn each
+        other's tokens from the shared documents. On a replica, the store reports the remedy.
         """
         if not isinstance(error, Unauthorized):
             return str(error)
@@ -111,8 +112,11 @@ class Exchange:
         await asyncio.sleep(MIN_STATUS_INTERVAL)
 
     async def _send_own_status(self) -> tuple[Member, ...]:
-        """See RemoteNode.note. A primary refuses a replica that has the same name. The replica reports that as a
-        problem, because operators would not notice it otherwise."""
+        """Sends this node's status, and returns the statuses in the response; see RemoteNode.note.
+
+        A primary refuses a replica that has the same name as the primary. The replica then reports a problem, because
+        operators would not notice the refusal otherwise.
+        """
         problems = self._node.problems
         reports_taken_name = self._members.role is NodeRole.REPLICA and self._sends
         status = self._members.this()

@@ -1,7 +1,8 @@
 """Which schema each node has, so that no write leaves a node of an older release unable to follow.
 
-A node announces its schema twice: as a NodeSchema object in the store, which is also known while the node cannot be
-reached, and as a digest in its status. A node whose status has no digest runs a release that announces nothing.
+A node announces its schema in two ways. It stores a NodeSchema object, which others can read even while the node is
+unreachable. And it sends a digest of the schema in its status. If a status has no digest, the node runs a release that
+announces nothing.
 """
 
 from __future__ import annotations
@@ -41,8 +42,9 @@ class NodeSchemas:
         """For each node, the revision in the last status without a digest that the node sent itself."""
 
     def note(self, member: Member, sender: Member) -> None:
-        """Notes the status of a node. A sender of an older release drops the digest from each status that it relays, so
-        a relayed digest counts only if the sender announces a schema itself."""
+        """Notes the status of `member`, which `sender` has sent or relayed. A sender of an older release drops the
+        digest from each status that it relays. So a relayed digest counts only if the sender announces a
+        schema itself."""
         self._versions[member.name] = member.version
         if member is sender or sender.schema_digest:
             self._digests[member.name] = member.schema_digest
@@ -50,7 +52,8 @@ class NodeSchemas:
             self._revisions_without_digest[member.name] = member.revision
 
     def announcement(self, name: str) -> NodeSchema | None:
-        """The object to store for this node, or for a node with the same schema; None if there is nothing to store."""
+        """The NodeSchema object to store for the node `name`. None if it is stored already, or if that node is another
+        node whose schema differs from this node's."""
         schema = own_schema()
         if name != self._node.place and self._digests.get(name) != schema.digest:
             return None
@@ -64,8 +67,8 @@ class NodeSchemas:
     def withdrawals(self) -> Sequence[Edit]:
         """The edits that delete the stored schemas of nodes that went back to a release that announces nothing.
 
-        Such a node has sent a status without a digest, although it already had the revision of its announcement. A
-        status with an earlier revision does not count, because it may be from before the node's upgrade.
+        Such a node has sent a status without a digest, at a revision that already included its announcement. A status
+        with an earlier revision does not count, because it may be from before the node's upgrade.
         """
         revisions = self._node.config.revisions
         edits = []
@@ -116,8 +119,8 @@ class NodeSchemas:
         return released_schema(OLDEST_VERSION if is_oldest else LAST_UNANNOUNCED_VERSION)
 
     def _newly_unreadable(self, document: Document, gap: SchemaGap) -> Iterator[Unreadable]:
-        """The unreadable parts of an object, except those that its stored version has too: refusing them now would
-        help no node."""
+        """The parts of an object that the older node cannot read. Parts that the stored version of the object already
+        has are left out, because refusing them now would help no node."""
         stored = self._node.config.documents.get((document.kind, document.key))
         if gap.lacks_aliases and (field := _alias_field(document)) and not _alias_field(stored):
             yield Unreadable(f"{field}.type", '"ALIAS"')

@@ -54,8 +54,8 @@ class ReportQueue:
         return location in self._only
 
     def take(self, config: Config, sender: str = "") -> tuple[Reports, ...]:
-        """Removes and returns everything, as one message for each location. The offsets of serials are in the message
-        of the `sender`, which is this node."""
+        """Empties the queue, and returns its contents as one message for each location. The offsets of serials go into
+        the message of the location `sender`, which is this node."""
         now = time.time()
         reports = self._take_reports(config, now)
         lookups = self._take_lookups(now)
@@ -84,8 +84,8 @@ class ReportQueue:
         for (location, task), report in self._reports.items():
             endpoint = endpoint_of(task, config)
             expires = _expiry_at_others(report, config)
-            counts = expires > now or _may_still_decide(report, config, now)
-            if endpoint and counts and len(by_location[location]) < MAX_REPORTS:
+            is_relevant = expires > now or _may_still_decide(report, config, now)
+            if endpoint and is_relevant and len(by_location[location]) < MAX_REPORTS:
                 sent = replace(report, expires=expires)
                 by_location[location].append(CheckReport.of(sent, endpoint, now, with_reason=True))
         self._reports.clear()
@@ -106,8 +106,8 @@ def _may_still_decide(report: Report, config: Config, now: float) -> bool:
 
 
 def _expiry_at_others(report: Report, config: Config) -> float:
-    """When a report stops counting at other nodes. At this node it may count for longer: after a restart, earlier
-    reports count anew until the locations report again."""
+    """When a report stops counting at other nodes. At this node it may count for longer, because after a restart
+    the saved reports get a new expiry time, which bridges the time until the locations report again."""
     monitor = config.monitors.get(report.task.monitor)
     if monitor is None or report.unable or not report.checked:
         return report.expires

@@ -7,7 +7,7 @@ maps paths to the JSON Schema constraints of the values at that path:
     pool/addresses/*/weight             `*` is every item of a list, or every value of a mapping
     monitor/protocol=http/header_env    `protocol=http` selects one of the models of a kind
 
-Rules that only a validator function knows are not part of a schema.
+A schema does not include rules that are implemented only in validator functions.
 """
 
 from __future__ import annotations
@@ -29,13 +29,14 @@ Constraints = Mapping[str, Any]
 """Keywords of JSON Schema, such as {"type": "integer", "maximum": 100}."""
 
 Rules = Mapping[str, Sequence[Constraints]]
-"""The alternatives for each path. A value is readable if it meets one of them."""
+"""For each path, the alternative sets of constraints. A value is readable if it meets at least one of these sets."""
 
 DIFFS = "diffs"
 """The feature of nodes that accept a change of a large object as a diff."""
 
 ALIAS_RECORDS = "alias_records"
-"""The feature of nodes that know the record type ALIAS. The type of a record is free text, so no rule shows this."""
+"""The feature of nodes that know the record type ALIAS. It needs to be a feature because the type of a record is free
+text, so the rules do not show which types a node knows."""
 
 FEATURES = (DIFFS, ALIAS_RECORDS)
 """What this release understands in messages between nodes, but some earlier releases do not."""
@@ -112,7 +113,7 @@ class SchemaGap:
         for path, alternatives in newer.rules.items():
             parent, _, _ = path.rpartition("/")
             if parent and parent not in older.rules:
-                continue  # the parent is reported instead
+                continue  # the older release lacks the parent too, so only the parent is reported
             if list(alternatives) != list(older.rules.get(path, ())):
                 kind, _, _ = path.partition("/")
                 self._paths_by_kind.setdefault(kind, []).append(path)
@@ -122,7 +123,7 @@ class SchemaGap:
         return kind in self._paths_by_kind
 
     def unreadable_parts(self, kind: str, body: Mapping[str, Any]) -> Iterator[Unreadable]:
-        """What the older release cannot read of an object, which is given as it is stored."""
+        """The parts of an object that the older release cannot read. `body` is the object in its stored form."""
         for path in self._paths_by_kind.get(kind, ()):
             _, *steps = path.split("/")
             for location, value in _values_at(body, steps, ()):
@@ -202,7 +203,8 @@ def _values_at(value: Any, steps: Sequence[str], location: tuple[str, ...]) -> I
 
 
 def _unknown_part(location: Sequence[str], path: str) -> Unreadable:
-    """Describes a path that the older release lacks. An unknown model is named by the value that selects it."""
+    """Describes a path that the older release lacks. If the path ends in a selector such as `protocol=http`, the
+    result names that field and value."""
     _, _, last_step = path.rpartition("/")
     field, is_selector, selected = last_step.partition("=")
     if is_selector:
