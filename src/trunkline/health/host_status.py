@@ -15,29 +15,34 @@ from trunkline.health.tally import NOT_CHECKED
 from trunkline.reasons.reason import Reason, several
 
 MAX_NAMED_IPS = 5
-"""The IP addresses that a reason names."""
+"""The maximum number of IP addresses that a reason lists."""
 
 IpStatuses = Mapping[str, Status]
 """The health of each IP address that monitors check."""
 
 
 def flattened_health(hosts: Sequence[Host], resolutions: Resolutions, ips: IpStatuses, unchecked: Status) -> Status:
-    """The health of an address with these hosts, one for each record type. It is `unchecked` while nothing is wrong and
-    no check has a result."""
-    with_ips = [host for host in hosts if resolutions.of(host).ips]
-    statuses = {host.type: _host_health(host, resolutions.of(host), ips, unchecked) for host in with_ips or hosts[:1]}
+    """The health of a flattened address. `hosts` has its host for each record type, and `ips` the health of the IP
+    addresses that are checked. The status `unchecked` is returned if nothing is wrong and no IP address is checked."""
+    hosts_with_ips = [host for host in hosts if resolutions.of(host).ips]
+    deciding_hosts = hosts_with_ips or hosts[:1]
+    statuses = {host.type: _host_health(host, resolutions.of(host), ips, unchecked) for host in deciding_hosts}
     for host in hosts:
         resolution = resolutions.of(host)
         follows_ipv4 = host.type == "AAAA" and not resolution.failure  # many hosts have no AAAA record
         if host.type not in statuses and not follows_ipv4:
             statuses[host.type] = _host_health(host, resolution, ips, unchecked)
     down_ips = tuple((ip, status) for ip, status in ips.items() if status.lines or not status.available)
-    status = _of_both_types(statuses["A"], statuses["AAAA"]) if len(statuses) == 2 else statuses.popitem()[1]
+    if len(statuses) == 2:
+        status = _of_both_types(statuses["A"], statuses["AAAA"])
+    else:
+        (status,) = statuses.values()
     return replace(status, down_ips=down_ips) if down_ips else status
 
 
 def _of_both_types(ipv4: Status, ipv6: Status) -> Status:
-    """The health of an address in IPv4 and IPv6 pools. It is available if either is; each pool sees its own type."""
+    """The health of an address that is in both IPv4 and IPv6 pools. It is available if it is for either record type.
+    If the types differ, the result keeps both statuses, and each pool uses the status for its own type."""
     if ipv4.steers_as(ipv6):
         is_only_ipv6_degraded = ipv6.health is Health.OK_ALERT and ipv4.health is not Health.OK_ALERT
         return ipv6 if is_only_ipv6_degraded else ipv4
@@ -68,7 +73,7 @@ def _host_health(host: Host, resolution: Resolution, ips: IpStatuses, unchecked:
 
 
 def _troubles(host: Host, resolution: Resolution, checked: IpStatuses) -> list[Reason]:
-    """Everything that is wrong on any line, each once."""
+    """The problems of the host and its IP addresses on all lines, without duplicates."""
     troubles = []
     for _, result in resolution.results:
         if missing := why_without_ips(host, result):
@@ -82,7 +87,8 @@ def _troubles(host: Host, resolution: Resolution, checked: IpStatuses) -> list[R
 
 
 def why_without_ips(host: Host, result: HostResult) -> Reason | None:
-    """Why a result is a fault of the host. A missing AAAA record is no fault: many hosts have only IPv4."""
+    """The reason if the result shows a fault of the host: its name does not exist, or has no A record. A missing AAAA
+    record is no fault, because many hosts have only IPv4."""
     if not result.exists:
         return Reason("host_missing", host=host.name)
     if not result.ips and host.type == "A":
@@ -100,13 +106,14 @@ def _why_down(host: Host, result: HostResult, checked: IpStatuses) -> Reason | N
 
 
 def _ips_down(statuses: IpStatuses) -> Reason:
-    """The first IP addresses, with the reason of the first one."""
+    """A reason that lists the first of these IP addresses in sorted order, and why the very first is down."""
     ips = sorted(statuses)
     return Reason("at_addresses", addresses=tuple(ips[:MAX_NAMED_IPS]), cause=statuses[ips[0]].reason)
 
 
 def _representative(statuses: Sequence[Status]) -> Status:
-    """One of the statuses of IP addresses that are all up: a degraded one, or else one that has been checked."""
+    """Selects one status to show when all IP addresses are up. A degraded status is preferred, then a status that comes
+    from a check."""
     return min(statuses, key=lambda status: (status.health is not Health.OK_ALERT, status.reason == NOT_CHECKED))
 
 

@@ -18,9 +18,10 @@ class Lookup:
     host: Host
     location: str
     line: str = ""
-    """The line whose client subnet was sent. Empty if the location asked for itself, without a subnet."""
+    """The line whose client subnet was sent in the query. Empty if the query had no subnet, so that the result is for
+    the location's own network."""
     ips: tuple[str, ...] = ()
-    """Sorted. After a failure, and after NXDOMAIN, these are the IP addresses of the last lookup that had any."""
+    """The IP addresses, sorted. After a failure or NXDOMAIN, they are kept from the last lookup that found any."""
     ttl: int = 0
     exists: bool = True
     """False after NXDOMAIN."""
@@ -41,11 +42,12 @@ class Lookup:
 
     @property
     def has_result(self) -> bool:
-        """Whether this lookup says which IP addresses the clients get, even if that is none."""
+        """Whether this lookup tells which IP addresses the clients get. "No IP addresses" is a result too."""
         return bool(self.resolved) and not self.ignores_subnet
 
     def after(self, earlier: Lookup | None) -> Lookup:
-        """This lookup, completed with what must not be forgotten of the `earlier` one of the same location and line."""
+        """This lookup, merged with the `earlier` lookup of the same location and line. A failure keeps the earlier
+        result, and a result without IP addresses remembers the last known IP addresses."""
         if earlier is None:
             return self
         if self.failure and self.resolved < earlier.resolved:
@@ -58,11 +60,11 @@ class Lookup:
         return replace(self, former_ips=last_ips) if self.host.type == "A" else self
 
     def as_failure(self, failure: Reason) -> Lookup:
-        """This attempt without its result, which cannot be used."""
+        """This attempt as a failure, for when its result must not be used."""
         return Lookup(self.host, self.location, self.line, failure=failure, attempted=self.attempted)
 
     def shifted(self, seconds: float) -> Lookup:
-        """This lookup after the clock was set forward by so many seconds."""
+        """This lookup with its times shifted, after the clock has jumped forward by `seconds`."""
         resolved = self.resolved + seconds if self.resolved else 0.0
         return replace(self, resolved=resolved, attempted=self.attempted + seconds)
 
@@ -71,7 +73,7 @@ class Lookup:
 class SerialOffset:
     """What a node adds to the serial of a zone, because the flattened addresses in its transfers have changed.
 
-    These changes make no revision, so the nodes exchange their offsets, and all use the highest.
+    Such changes create no revision of the configuration. So the nodes exchange their offsets, and all use the highest.
     """
 
     zone: str

@@ -1,7 +1,8 @@
 """Combines the lookups of all locations into the IP addresses of a host for each line.
 
-For a line, the lookup of a location on that line comes first, and then a lookup with a client subnet of the line. Among
-equals the first location by name decides. The result depends only on the lookups, so all nodes get the same.
+For each line, a lookup made by a location on that line is preferred, then a lookup with a client subnet of the line. If
+several are equally good, the first location by name decides. The result depends only on the lookups, so it is the same
+on all nodes.
 """
 
 from __future__ import annotations
@@ -17,7 +18,8 @@ from trunkline.lines.catalogue import DEFAULT
 from trunkline.reasons.reason import Reason
 
 MAX_DELAY = 10.0
-"""Seconds by which a result may be overdue. After that it is obsolete, if the host has been resolved elsewhere."""
+"""Seconds by which the next lookup of a location may be overdue. After that, the location's last result is obsolete,
+provided that another lookup has resolved the host since."""
 
 MAX_PERIOD = 300
 """The most seconds between two lookups, however long the TTL is."""
@@ -45,7 +47,7 @@ class Resolution:
     failure: Reason | None = None
     """Why there are no results; None while the first lookup is running."""
     same_for: tuple[str, ...] = ()
-    """The lines without a result because the resolver's response did not depend on their client subnet."""
+    """The lines that have no result of their own, because the response did not depend on their client subnet."""
 
     def line_for(self, client_lines: Sequence[str]) -> str:
         """The most specific of the client's lines that has a result."""
@@ -68,11 +70,11 @@ PENDING = Resolution()
 
 @dataclass(frozen=True, slots=True)
 class Resolutions:
-    """The third input of the answers, beside documents and health."""
+    """The resolutions of all flattened hosts. Answers are determined from these, the documents and health."""
 
     hosts: Mapping[Host, Resolution] = field(default_factory=dict)
     serial_offsets: Mapping[str, int] = field(default_factory=dict)
-    """By zone; see `SerialOffset`."""
+    """The offset of each zone's serial, by the name of the zone; see `SerialOffset`."""
 
     def of(self, host: Host) -> Resolution:
         """The resolution of a host; PENDING if it has none yet."""
@@ -98,7 +100,8 @@ def resolution_of(
     lines_of_agents: Mapping[str, Collection[str]],
     lines_of_nodes: Mapping[str, Collection[str]],
 ) -> Resolution:
-    """The resolution of a host for `default` and these `lines`. The mappings have the lines of each location."""
+    """The resolution of a host for `default` and these `lines`. `lines_of_agents` and `lines_of_nodes` give the lines
+    that each location is on."""
     lines_of_locations = {**lines_of_agents, **lines_of_nodes}
     ordered = sorted(lookups, key=lambda lookup: (bool(lookup.line), lookup.location, lookup.line))
     with_result = [lookup for lookup in ordered if lookup.has_result]
@@ -108,7 +111,9 @@ def resolution_of(
 
     by_line: dict[str, list[Lookup]] = {line: [] for line in sorted(lines)}
     for lookup in ordered:
-        for line in (lookup.line,) if lookup.line else lines_of_locations.get(lookup.location, ()):
+        # A lookup with a subnet is for that subnet's line. Any other is for all lines that its location is on.
+        lookup_lines = (lookup.line,) if lookup.line else lines_of_locations.get(lookup.location, ())
+        for line in lookup_lines:
             if line in by_line:
                 by_line[line].append(lookup)
     results = []
@@ -125,7 +130,8 @@ def resolution_of(
 
 
 def needs_subnet(line: str, resolution: Resolution, lookups: Collection[Lookup]) -> bool:
-    """Whether the nodes have to ask with a client subnet of the line, because no location on it delivers results."""
+    """Whether the nodes have to query with a client subnet of the line, because no location on the line has a current
+    result."""
     result = dict(resolution.results).get(line)
     if result is None or result.by_subnet or result.failure:
         return True
@@ -137,8 +143,8 @@ def needs_subnet(line: str, resolution: Resolution, lookups: Collection[Lookup])
 def _best_for_line(candidates: Sequence[Lookup], newest: float) -> Lookup | None:
     """The first of the candidates that is not obsolete. `newest` is the time of the newest result for any line.
 
-    An obsolete result stays until a lookup with a subnet has been tried in its place. If that had no result either, the
-    clients get the result of a wider line.
+    If all results are obsolete, the best of them stays until a lookup with a subnet has been tried in its place. If
+    that lookup had no result either, None is returned, and the clients get the result of a wider line.
     """
     with_result = [lookup for lookup in candidates if lookup.has_result]
     for lookup in with_result:
@@ -152,8 +158,8 @@ def _best_for_line(candidates: Sequence[Lookup], newest: float) -> Lookup | None
 
 
 def _is_obsolete(lookup: Lookup, newest: float) -> bool:
-    """Whether the location should have had another result when the newest one arrived. If the name servers of the host
-    fail, there is no newer result anywhere, and all results stay."""
+    """Whether this lookup was already overdue for renewal at the time `newest`, when the newest result for the host
+    arrived. If the host's name servers fail, no newer result arrives anywhere, so no result becomes obsolete."""
     return _obsolete_from(lookup) < newest
 
 

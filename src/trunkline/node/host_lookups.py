@@ -3,7 +3,7 @@
     this node's lookups ──┐
     agents, other nodes ──┴──► the latest lookups ──► resolutions ──► PublishLoop
 
-Lookups travel between nodes with the reports of health checks, and are saved with them. They make no revisions.
+Lookups are sent between nodes, and saved, together with the reports of health checks. They create no revisions.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ from trunkline.steering.host_usage import HostUsage, host_usage
 from trunkline.steering.sticky import client_network
 
 COMBINE_DELAY = 0.25
-"""Seconds for which lookups are collected before they are combined, so that one publication has many changes."""
+"""Seconds for which lookups are collected before they are combined, so that one publication covers many lookups."""
 
 ATTEMPT_TIME_TOLERANCE = 0.5
 """Seconds. Messages contain the age of a lookup, not its time, so the time of the same lookup may differ this much."""
@@ -46,8 +46,8 @@ UNUSED_LIFETIME = 2 * MAX_PERIOD
 """Seconds for which the lookups of a host are kept although this node does not use it."""
 
 OFFSET_EPOCH = 1_767_225_600
-"""The offset of a serial is the seconds from this time, 2026-01-01, to the last change. So it also increases if the
-saved offset is lost."""
+"""2026-01-01 in seconds since the epoch. The offset of a serial is the number of seconds from this time to the last
+change. So a new offset is higher than the old one even if the saved offset was lost."""
 
 
 class HostLookups:
@@ -69,7 +69,7 @@ class HostLookups:
         self.has_pending = False
         """Whether new hosts are still being looked up for the first time."""
         self.incomplete: set[Host] = set()
-        """The hosts with a lookup that has failed, or has found no IP address that must exist."""
+        """The hosts for which a lookup has failed, or has found that the name or its A record does not exist."""
         self.scheduler = LookupScheduler(resolve, location, lambda lookup: self.take([lookup]))
         self._location = location
         self._destinations = destinations
@@ -91,7 +91,8 @@ class HostLookups:
         return tuple(self._lookups.get(host, {}).values())
 
     def news(self) -> Iterator[HostNews]:
-        """Everything that is known, for a node that has restarted, and to save. May be called from another thread."""
+        """All lookups and offsets of serials, to save them or to send them to a node that has restarted. May be called
+        from another thread."""
         for host in tuple(self._lookups):
             yield from self.lookups_of(host)
         yield from (SerialOffset(zone, offset) for zone, offset in self._serial_offsets.items())
@@ -135,13 +136,13 @@ class HostLookups:
         self.has_pending = self.scheduler.has_untried and not usage.keys() <= self.resolutions.hosts.keys()
 
     def forget_unused(self) -> None:
-        """Forgets the hosts that the followed documents do not have. Call it when these documents are published.
+        """Forgets the hosts that the documents last given to `follow` do not use. Call it once they are published.
 
-        Recent lookups stay, because they may be from a node that is a revision ahead.
+        Recent lookups are kept, because they may come from a node that already has a newer revision.
         """
-        recent = time.time() - UNUSED_LIFETIME
+        recent_since = time.time() - UNUSED_LIFETIME
         for host in self._lookups.keys() - self.usage.keys():
-            if all(lookup.attempted < recent for lookup in self.lookups_of(host)):
+            if all(lookup.attempted < recent_since for lookup in self.lookups_of(host)):
                 del self._lookups[host]
         if not self.resolutions.hosts.keys() <= self.usage.keys():
             used = {host: resolution for host, resolution in self.resolutions.hosts.items() if host in self.usage}
@@ -170,7 +171,7 @@ class HostLookups:
             self._lookups[host] = {key: lookup.shifted(step) for key, lookup in lookups.items()}
 
     def _add(self, lookup: Lookup) -> Lookup | None:
-        """Stores a lookup, and returns it as it is stored; None if a later one is known."""
+        """Stores a lookup, and returns it as it is stored. Returns None if a later lookup is stored already."""
         lookups = self._lookups.setdefault(lookup.host, {})
         earlier = lookups.get((lookup.location, lookup.line))
         if earlier and lookup.attempted < min(earlier.attempted, time.time()) - ATTEMPT_TIME_TOLERANCE:
@@ -181,8 +182,9 @@ class HostLookups:
         return lookup
 
     def _checked(self, lookup: Lookup) -> Lookup:
-        """The lookup without denied IP addresses. It is a failure if none remain, or if the host leads back to a name
-        that is answered with it: its IP addresses would then be this node's own, old answer."""
+        """The lookup without denied IP addresses. It becomes a failure if no IP address remains. It also does if the
+        host's CNAME chain ends at a name that is itself answered with this host: the IP addresses would then just be
+        this node's own earlier answer."""
         usage = self.usage.get(lookup.host)
         if usage and lookup.canonical_name in usage.names:
             return lookup.as_failure(Reason("host_leads_back", name=lookup.canonical_name))
@@ -237,7 +239,8 @@ class HostLookups:
             self._pass_on(raised)
 
     def _raise_offset(self, news: SerialOffset) -> list[SerialOffset]:
-        """Uses an offset if it is higher than the known one. Returns it in that case."""
+        """Adopts an offset if it is higher than the zone's present offset. Returns a list with the offset if it was
+        adopted, else an empty list."""
         if news.offset <= self._serial_offsets.get(news.zone, 0):
             return []
         self._serial_offsets = {**self._serial_offsets, news.zone: news.offset}

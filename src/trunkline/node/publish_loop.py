@@ -7,8 +7,9 @@ The loop waits neither for the store nor for the disk. The first round of checks
 been checked once. With the saved state of an earlier process, the loop publishes before that, from the verdicts in that
 state. Otherwise it waits for the first round.
 
-Documents are already in the store when they are published. If an internal error ended the process, it would end again
-at each start. So the node rejects such documents, and keeps its earlier answers until they are corrected.
+Documents are already in the store when they are published. If an internal error in publishing them ended the process,
+the same error would end it again after each restart. So the node rejects such documents instead, and keeps its earlier
+answers until the documents are corrected.
 """
 
 from __future__ import annotations
@@ -48,7 +49,7 @@ MAX_TOUCHED = 1000
 """If a publication concerns more documents than this, the status of every document counts as changed."""
 
 MAX_NAMED_DOCUMENTS = 5
-"""Documents that a problem names."""
+"""The maximum number of documents that a problem lists by name."""
 
 RETRY_DELAY = 1.0
 """Seconds until verdicts are published again after an internal error."""
@@ -159,7 +160,8 @@ class PublishLoop:
 
     @property
     def needs_store(self) -> bool:
-        """Whether an old process still answers. Its documents may be newer than the saved copy, which is not used."""
+        """Whether an old process still answers, so that this one must wait for the store. The saved copy of the
+        documents is not used then, because the old process may have newer documents."""
         return self._takes_over and not self.published
 
     def wake(self) -> None:
@@ -172,7 +174,8 @@ class PublishLoop:
             self._work.set()
 
     def touch(self, update: EngineUpdate) -> None:
-        """Adds the documents whose status may have changed, for the notification after the update."""
+        """Records the documents whose status the update may have changed. Waiting clients are told of them
+        afterwards."""
         if self._touched is None or len(update.keys) + len(update.reevaluated) > MAX_TOUCHED:
             self._touched = None
         else:
@@ -239,7 +242,7 @@ class PublishLoop:
             self._checks.begin(self._documents.config, self._hosts.resolutions)
             if not self._state_file.state:
                 await self._wait_for_first_round()
-            self._checks.changed.clear()  # there were no answers yet, so nothing can change
+            self._checks.changed.clear()  # the first publication includes all verdicts, so none counts as a change
         while not await self._publish_documents(self._documents.config):
             while self._is_rejected(self._documents.config):
                 await self._next_work()
@@ -261,7 +264,8 @@ class PublishLoop:
             with self._checks.scheduler.without_new_tasks():
                 if not await self._publish_documents(config):
                     await self._publish_overrides(config)
-                await self._notify_published()  # writers wait for it, and the verdicts below may take as long again
+                # Notify now: writers wait for this, and the steps below may take as long as the publication did.
+                await self._notify_published()
                 await uninterrupted(self._publisher.log_postponed_update())
         await self._hosts.follow(self._publisher.compiled.config, self._publisher.compiler)
         self._hosts.forget_unused()
@@ -352,13 +356,13 @@ class PublishLoop:
             await self._assign_newest()
 
     async def _assign_newest(self) -> None:
-        """Has the hosts of the newest documents resolved and their addresses checked, before they are published."""
+        """Starts the lookups and health checks that the newest documents need, before these are published."""
         await self._hosts.follow(self._documents.config, self._publisher.compiler)
         self._checks.assign(self._documents.config, self._hosts.resolutions)
 
     async def _wait_for_hosts(self, config: Config) -> None:
-        """Waits for the first lookups of new hosts, so that their names are never without an answer. Meanwhile failover
-        continues with the published documents."""
+        """Waits for the first lookups of new hosts, so that the names that use these hosts never lack an answer.
+        Meanwhile, failover continues with the published documents."""
         await self._hosts.follow(config, self._publisher.compiler)
         if not self._hosts.has_pending:
             return

@@ -46,7 +46,8 @@ MAX_COMPARED_AT_ONCE = 1000
 """If documents affect more access domains than this, the update is logged later, so that the writer need not wait."""
 
 MAX_WAIT_FOR_WRITER = 0.25
-"""Seconds that such an update waits until the writer has its response. It is short, because failover waits too."""
+"""The maximum seconds for which the logging of such an update waits until the writer has got its response. The time is
+short, because failover is delayed meanwhile."""
 
 NO_CHANGES = FirstChanges((), 0)
 
@@ -78,25 +79,23 @@ class EngineState:
 
 @dataclass(frozen=True, slots=True)
 class EngineUpdate:
-    """What changed when the engine was updated, for logs, alerts and watchers.
-
-    at           seconds since the epoch
-    current      the availability without the brake
-    held         the addresses for which answers use an earlier status because of the brake
-    changes      the first changed answers
-    keys         the recompiled access domains
-    reevaluated  the addresses and pools whose status was determined again; all others have the same status as before
-    left_out     the number of changed answers that are not in `changes`
-    """
+    """What changed when the engine was updated, for logs, alerts and watchers."""
 
     at: float
+    """The time of the update, in seconds since the epoch."""
     config: Config
     current: Availability
+    """The availability as it would be without the brake."""
     held: Collection[str]
+    """The addresses for which answers use an earlier status because of the brake."""
     changes: tuple[AnswerChange, ...]
+    """The changed answers, at most MAX_CHANGES of them."""
     keys: Collection[str]
+    """The keys of the access domains that were recompiled."""
     reevaluated: Collection[Key]
+    """The addresses and pools whose status was determined again. All others have the same status as before."""
     left_out: int = 0
+    """The number of changed answers that are not in `changes`."""
 
 
 class _Publication(NamedTuple):
@@ -108,7 +107,7 @@ class _Publication(NamedTuple):
 
 
 class _PostponedComparison(NamedTuple):
-    """An update that is not logged yet and lacks its changed answers, and the states before and after it."""
+    """An update whose changed answers have not been determined or logged yet, with the states before and after it."""
 
     update: EngineUpdate
     before: EngineState
@@ -125,8 +124,8 @@ class Publisher:
     `published` is replaced as a whole: read it once if you need more than one of its parts. `table` is the line table
     without custom lines.
 
-    `notify` is called right after each update. `log_update` is called with the same update and its changed answers,
-    which is later for a large one. `record` saves a change by health checks before it is published.
+    `notify` is called right after each update. `log_update` is called with the same update and its changed answers; for
+    a large update that call comes later. `record` saves a change that health checks caused, before it is published.
     """
 
     def __init__(
@@ -176,7 +175,7 @@ class Publisher:
         """Publishes documents. `replace_all` replaces the whole content of the engine, as at the start.
 
         `changed` are the addresses whose verdicts changed since the last update. They keep their published status for
-        now: `publish_health` decides whether the brake lets it change.
+        now, because it is `publish_health` that decides whether the brake allows the change.
 
         This always runs in a thread, because compiling one large zone can take seconds. Call
         `log_postponed_update` before the next update.
@@ -193,7 +192,7 @@ class Publisher:
             self._postponed = _PostponedComparison(update, before, publication.state)
 
     async def log_postponed_update(self) -> None:
-        """Calls `log_update` for the last update, if `publish_documents` has left that out."""
+        """Calls `log_update` for the last update, if `publish_documents` has postponed that call."""
         if self._postponed is None:
             return
         update, before, after = self._postponed
@@ -211,15 +210,18 @@ class Publisher:
     async def publish_health(self, verdicts: Verdicts, names: Collection[str]) -> None:
         """Publishes the new verdicts on these addresses, unless they change more answers than the brake allows.
 
-        It publishes new `resolutions` too. The brake holds only their effect on the status of addresses.
+        New `resolutions` are published too. The brake can hold a change of status that they cause, but never the new IP
+        addresses themselves.
         """
         before = self.published
         config = self.compiled.config
         brake = config.settings.brake
-        known = {name for name in names if name in config.addresses} | self._with_new_resolution(config)
+        changed_names = {name for name in names if name in config.addresses} | self._with_new_resolution(config)
         resolved = before.current.with_resolutions(self.resolutions)
-        current = await off_loop(lambda: resolved.with_new_verdicts(config, verdicts, known), len(known))
-        names = set(known)
+        current = await off_loop(
+            lambda: resolved.with_new_verdicts(config, verdicts, changed_names), len(changed_names)
+        )
+        names = set(changed_names)
         if before.held:
             names.update(before.held.statuses)
         statuses = before.availability.addresses
@@ -241,7 +243,9 @@ class Publisher:
         old_snapshot = before.compiled.snapshot
         new_snapshot = after.compiled.snapshot
         await self._record(HealthChange(names, old_snapshot, new_snapshot))
-        await off_loop(lambda: self.engine.publish(difference(old_snapshot, new_snapshot)), len(keys) + len(known))
+        await off_loop(
+            lambda: self.engine.publish(difference(old_snapshot, new_snapshot)), len(keys) + len(changed_names)
+        )
         await self._adopt(after, keys, _status_keys(names, config), changes)
 
     def with_held_statuses(self, config: Config, current: Availability) -> Availability:
@@ -400,8 +404,8 @@ async def _answer_changes(before: EngineState, after: EngineState, keys: Collect
 
 
 def _is_decisive(before: Status | None, after: Status | None) -> bool:
-    """Whether answers or their reasons can depend on this change of an address. They cannot if the address was
-    available on all lines and still is, as after its first check."""
+    """Whether this change of an address's status can affect answers or their reasons. It cannot if the address was
+    available on all lines and still is, as is usual after its first check."""
     return not (_is_available_everywhere(before) and _is_available_everywhere(after))
 
 
@@ -425,6 +429,6 @@ def _domains_of(addresses: Iterable[str], config: Config) -> set[str]:
 
 def _status_keys(addresses: Iterable[str], config: Config) -> set[Key]:
     """The keys of these addresses and of the pools that contain them: the documents whose status may change."""
-    known = {name for name in addresses if name in config.addresses}
-    pools = {(Pool.kind, pool) for name in known for pool in config.pools_of_address.get(name, ())}
-    return pools | {(Address.kind, name) for name in known}
+    existing_names = {name for name in addresses if name in config.addresses}
+    pools = {(Pool.kind, pool) for name in existing_names for pool in config.pools_of_address.get(name, ())}
+    return pools | {(Address.kind, name) for name in existing_names}

@@ -46,13 +46,14 @@ UDP_PAYLOAD_SIZE = 1232
 MAX_MESSAGE_BYTES = 65_535
 
 NEGATIVE_TTL = 60
-"""The longest TTL that a response without IP addresses counts for, so that a new record is soon found."""
+"""The maximum TTL that is assumed for a response without IP addresses, so that a newly added record is soon found."""
 
 DNS_PORT = 53
 
 RESOLV_CONF = Path("/etc/resolv.conf")
 
 _QR_AND_OPCODE = 0xF800
+"""The bits of a message's flags that hold QR and the opcode."""
 
 ResolverAddress = tuple[str, int]
 
@@ -91,8 +92,9 @@ class HostResolver:
         self._last_working: ResolverAddress | None = None
 
     async def resolve(self, question: Question) -> HostResponse:
-        """Raises LookupFailed after ATTEMPTS attempts, or when every resolver has responded with an error."""
-        resolvers = sorted(self._resolvers or system_resolvers(), key=lambda resolver: resolver != self._last_working)
+        """Looks up a host. Raises LookupFailed after ATTEMPTS attempts, or when every resolver has sent an error."""
+        all_resolvers = self._resolvers or system_resolvers()
+        resolvers = sorted(all_resolvers, key=lambda resolver: resolver != self._last_working)  # the last working first
         errors: dict[ResolverAddress, LookupFailed] = {}
         for resolver in islice(cycle(resolvers), ATTEMPTS):
             if resolver in errors and not isinstance(errors[resolver], _NoResponse):
@@ -120,7 +122,8 @@ def system_resolvers() -> Sequence[ResolverAddress]:
 
 @lru_cache(1)
 def _read_resolvers(path: Path, modified: int) -> Sequence[ResolverAddress]:
-    """`modified` makes the cache depend on the file's time."""
+    """Reads the resolvers in the file. `modified` is the file's modification time, and is only part of the
+    cache key."""
     return [(str(address), DNS_PORT) for address in dns.resolver.Resolver(str(path)).nameservers]
 
 
@@ -135,7 +138,8 @@ async def _ask(resolver: ResolverAddress, question: Question) -> HostResponse:
         if reply.payload is None or not reply.payload.startswith(query_id):
             raise _NoResponse(Reason("no_answer", seconds=ATTEMPT_TIMEOUT))
         wire = reply.payload
-        if int.from_bytes(wire[2:4]) & dns.flags.TC:
+        flags = int.from_bytes(wire[2:4])
+        if flags & dns.flags.TC:
             response = await dns.asyncquery.tcp(dns.message.from_wire(query), address, ATTEMPT_TIMEOUT, port)
             wire = response.to_wire(max_size=MAX_MESSAGE_BYTES)
         return read_response(wire, question)
@@ -160,7 +164,8 @@ def _query_without_id(question: Question) -> bytes:
 
 
 def read_response(wire: bytes, question: Question) -> HostResponse:
-    """Raises LookupFailed for an error, and dnspython's errors for an invalid response."""
+    """Reads a resolver's response. Raises LookupFailed if it reports an error, and dnspython's errors if it is
+    invalid."""
     response = split_message(wire)
     opt = next((record for record in response.additional if record.type == RdataType.OPT), None)
     rcode = dns.rcode.from_flags(response.flags, opt.ttl if opt else 0)
@@ -181,12 +186,20 @@ def read_response(wire: bytes, question: Question) -> HostResponse:
             raise dns.message.AnswerForNXDOMAIN
         ips = sorted({_ip_of(record) for record in records})
         ttl = min(_valid_ttl(record.ttl) for record in (*cnames, *records))
-        return HostResponse(tuple(ips[:MAX_IPS]), ttl, True, canonical_name, ignores_subnet)
+        return HostResponse(
+            tuple(ips[:MAX_IPS]), ttl, exists=True, canonical_name=canonical_name, ignores_subnet=ignores_subnet
+        )
 
     is_final = response.flags & dns.flags.RA or (response.flags & dns.flags.AA and not cnames)
     if not is_final:  # a referral, or a CNAME that was not followed
         raise LookupFailed(Reason("resolver_without_recursion"))
-    return HostResponse((), _negative_ttl(response, cnames), rcode != Rcode.NXDOMAIN, canonical_name, ignores_subnet)
+    return HostResponse(
+        ips=(),
+        ttl=_negative_ttl(response, cnames),
+        exists=rcode != Rcode.NXDOMAIN,
+        canonical_name=canonical_name,
+        ignores_subnet=ignores_subnet,
+    )
 
 
 @lru_cache(65_536)
@@ -229,7 +242,7 @@ def _negative_ttl(response: WireMessage, cnames: Sequence[WireRecord]) -> int:
     ttls = [NEGATIVE_TTL, *(record.ttl for record in cnames)]
     for record in response.authority:
         if record.has_type(RdataType.SOA):
-            minimum = int.from_bytes(record.data[-4:])
+            minimum = int.from_bytes(record.data[-4:])  # MINIMUM is the last field of a SOA record
             ttls += [record.ttl, minimum]
     return min(map(_valid_ttl, ttls))
 
@@ -240,7 +253,8 @@ def _has_scope(options: bytes) -> bool:
         code = int.from_bytes(options[:2])
         end = 4 + int.from_bytes(options[2:4])
         if code == dns.edns.OptionType.ECS:
-            scope = options[4:end][3:4]  # after the family and the source prefix length
+            option_data = options[4:end]
+            scope = option_data[3:4]  # one byte, after the family (two bytes) and the source prefix length (one)
             return any(scope)
         options = options[end:]
     return False

@@ -20,7 +20,8 @@ MIN_PERIOD = 5
 """The fewest seconds between two lookups of a host whose TTL is lower than this."""
 
 EXPIRY_MARGIN = 1.0
-"""Seconds that a lookup comes after the end of the TTL. Resolvers round it down, and answer during its last second."""
+"""A lookup is repeated this many seconds after the TTL has run out. Resolvers round the remaining TTL down, so they
+still answer from their cache during its last second."""
 
 RETRY_DELAY = 5.0
 """Seconds until a failed lookup is repeated."""
@@ -32,7 +33,7 @@ SLOW_LOOKUP = 0.5
 """Seconds after which a lookup is slow. Hosts whose name servers are dead must not delay the other hosts."""
 
 REMEMBERED_TTLS = 3
-"""A resolver returns what remains of a TTL. The highest of so many lookups counts as the whole TTL."""
+"""A resolver returns only what remains of a TTL. So the highest TTL in this many lookups is taken as the whole TTL."""
 
 TTL_TOLERANCE = 10
 """Seconds by which a remaining TTL may differ from the expected one, because lookups wait and resolvers round."""
@@ -156,7 +157,8 @@ class LookupScheduler:
 
 
 def _is_counted_down(earlier_ttl: int, ttl: int) -> bool:
-    """Whether a response is the same entry of the resolver's cache as the earlier one, which outlasted MAX_PERIOD."""
+    """Whether `ttl` is just `earlier_ttl` counted down by MAX_PERIOD. Both responses then come from the same entry in
+    the resolver's cache, so `ttl` says nothing new about the whole TTL."""
     return earlier_ttl > MAX_PERIOD and abs(earlier_ttl - MAX_PERIOD - ttl) <= TTL_TOLERANCE
 
 

@@ -21,8 +21,8 @@ def flattened_answers(
 ) -> tuple[list[int], tuple[Answer, ...]]:
     """The answers for these views, and for each view the index of its answer.
 
-    Lines with their own lookups never share an answer, even while they have the same IP addresses. So a client subnet
-    scope does not contain clients that the next lookup may separate.
+    Lines that have their own lookups never share an answer, even while they have the same IP addresses. This keeps a
+    client subnet scope from spanning clients that may get different IP addresses after the next lookup.
     """
     resolutions = [availability.resolutions.of(host) for host in hosts.values()]
     numbers: dict[tuple[Answer, tuple[str, ...]], int] = {}
@@ -47,7 +47,8 @@ def changed_aliases(before: Config, after: Config) -> set[str]:
     """The keys of the ALIAS records that are new, deleted, or have another host or TTL."""
     if before.aliases is after.aliases:
         return set()
-    return {key for key, _ in _answered(before).items() ^ _answered(after).items()}
+    differing_items = _answered(before).items() ^ _answered(after).items()
+    return {key for key, _ in differing_items}
 
 
 def _answered(config: Config) -> Mapping[str, tuple[Host, int]]:

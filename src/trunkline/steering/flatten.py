@@ -57,8 +57,8 @@ def lines_of_ips(hosts: Hosts, availability: Availability) -> frozenset[str]:
 def flatten(choice: Choice, hosts: Hosts, client_lines: Sequence[str], availability: Availability) -> Choice:
     """The choice with the IP addresses for a client on these lines, the most specific first.
 
-    A host without IP addresses is left out. If nothing remains, the answer is NODATA, or SERVFAIL if a host has never
-    been resolved: resolvers would cache NODATA.
+    A host without IP addresses is left out. If nothing remains, the answer is NODATA. But if a host has never been
+    resolved, the answer is SERVFAIL, because resolvers would cache NODATA.
     """
     pools = []
     ttls = []
@@ -86,10 +86,11 @@ def flatten(choice: Choice, hosts: Hosts, client_lines: Sequence[str], availabil
 def answered_ips(
     resolution: Resolution, result: HostResult, status: Status | None, client_lines: Sequence[str]
 ) -> tuple[str, ...]:
-    """The IP addresses of the client's `result` that are up. `status` is that of the address; an ALIAS has none.
+    """The IP addresses of the client's `result` that are up. `status` is the status of the flattened address; None for
+    an ALIAS record.
 
     An address can be chosen although it is down for the client, if nothing else is available. The client then gets the
-    working IP addresses of another line, or else its own: the checks may be wrong.
+    working IP addresses of another line. If there are none, it gets those of its own line, as the checks may be wrong.
     """
     if status is None:
         return result.ips if result.exists else ()
@@ -100,8 +101,8 @@ def answered_ips(
         own_ips = result.ips or result.former_ips
     if result.exists and not own_ips and is_up:
         return ()  # there is no record of this type for the line
-    others = [other.ips for _, other in reversed(resolution.results) if other.exists]
-    for candidates in (own_ips, *others):
+    ips_of_all_lines = [other.ips for _, other in reversed(resolution.results) if other.exists]
+    for candidates in (own_ips, *ips_of_all_lines):
         if working := tuple([ip for ip in candidates if ip not in down]):
             return working
     return own_ips

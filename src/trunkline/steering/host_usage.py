@@ -30,7 +30,7 @@ class HostUsage:
     has_alias: bool = False
     """Whether an ALIAS record is among these names."""
     copied_zones: set[str] = field(default_factory=set)
-    """The zones of these names that have secondary servers."""
+    """The zones that contain any of these names and have secondary servers."""
 
 
 def host_usage(config: Config) -> Mapping[Host, HostUsage]:

@@ -15,11 +15,12 @@ from trunkline.reasons.reason import Reason
 MAX_NAMED_HOSTS = 3
 
 FAILURE_LIFETIME = 60.0
-"""Seconds for which a failed lookup is a problem if it is not repeated, because its line or location is gone."""
+"""A failed lookup stops being a problem if it is not repeated for this many seconds. That happens when its line or its
+location no longer exists."""
 
 
 class HostProblems(Loop):
-    """Watches the hosts that names are answered with."""
+    """Watches the flattened hosts that are used in answers."""
 
     name = "host_problems"
     interval = 1.0
@@ -48,7 +49,8 @@ class HostProblems(Loop):
             first = min(failed, key=lambda lookup: (lookup.line, lookup.location))
             code = "lookup_fails" if resolution.results else "lookup_never_worked"
             yield Reason(code, host=host.name, location=first.location, line=first.line or None, cause=first.failure)
-        if self._hosts.usage[host].has_alias:  # an address has a status that says this, but an ALIAS record has none
+        # For an address, its status shows that the host has no IP addresses. An ALIAS record has no status.
+        if self._hosts.usage[host].has_alias:
             has_ipv6 = bool(self._hosts.resolutions.of(host._replace(type="AAAA")).ips)
             for _, result in resolution.results:
                 missing = why_without_ips(host, result)
