@@ -42,7 +42,7 @@ class Lookup:
 
     @property
     def has_result(self) -> bool:
-        """Whether this lookup tells which IP addresses the clients get. "No IP addresses" is a result too."""
+        """Whether this lookup shows which IP addresses the clients get. "No IP addresses" is a result too."""
         return bool(self.resolved) and not self.ignores_subnet
 
     def after(self, earlier: Lookup | None) -> Lookup:

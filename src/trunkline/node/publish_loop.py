@@ -174,7 +174,7 @@ class PublishLoop:
             self._work.set()
 
     def touch(self, update: EngineUpdate) -> None:
-        """Records the documents whose status the update may have changed. Waiting clients are told of them
+        """Records the documents whose status the update may have changed. Waiting clients are notified
         afterwards."""
         if self._touched is None or len(update.keys) + len(update.reevaluated) > MAX_TOUCHED:
             self._touched = None
