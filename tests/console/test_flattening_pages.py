@@ -120,6 +120,8 @@ def test_an_alias_record_is_explained_and_its_failing_lookup_is_reported_in_chin
     try:
         console.go(page, "/")
         expect(page.get_by_text(f"无法解析 {CDN}").first).to_be_visible()
+        expect(page.locator("ol.recent li").first).to_be_visible()
+        expect(page.get_by_text(ZH("No problems: everything in use is available."))).to_be_hidden()
         console.go(page, f"/explain?name=shop.example.com&type=A&from={CLIENTS['mobile']}")
         expect(page.locator(".hosts")).to_contain_text("最近一次解析失败")
     finally:

@@ -328,7 +328,9 @@ class IncidentSection(RefreshTask):
         state = self._ctx.state
         report = await self._ctx.call(self._ctx.feed.reader.result, state.read_at, Client.incidents)
         incidents = report.incidents if self._shows_all else report.incidents[:MAX_COLLAPSED_INCIDENTS]
-        self._section.set_visibility(state.has_domains or bool(incidents))
+        has_node_problems = bool(state.status and state.status.problems)  # the banner above shows them
+        is_all_well = state.has_domains and not (incidents or has_node_problems)
+        self._section.set_visibility(is_all_well or bool(incidents))
         for element in (self._title, self._list):
             element.set_visibility(bool(incidents))
         self._no_problems_note.set_visibility(not incidents)
