@@ -362,6 +362,8 @@ async def test_transfers_have_the_default_result_with_a_new_serial_but_no_revisi
     async with harness.running():
         await harness.first_checks()
         assert (await transferred())[0] == third_serial
+        await harness.put(given.zone(APEX, given.records("@", "A", ORIGIN)))
+        assert (await transferred())[0] > third_serial, "the serial keeps its offset without secondary servers"
 
 
 async def test_a_host_with_only_ipv6_is_down_for_ipv4(tmp_path):

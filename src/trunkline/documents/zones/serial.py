@@ -38,7 +38,7 @@ def published_serial(config: Config, zone: Zone, copied: int = 0, offset: int = 
     depend on; see `copied_revisions`. `offset` grows when the flattened addresses in these copies change."""
     revision = max(copied + config.serial_skip.skipped, _revision(config, zone))
     serial = _serial_at(zone, revision, config.kept_serials.get(zone.name))
-    return (serial + offset) % SERIALS if zone.secondaries else serial
+    return serial if _is_only_a_copy(zone) else (serial + offset) % SERIALS
 
 
 def _revision(config: Config, zone: Zone) -> int:
