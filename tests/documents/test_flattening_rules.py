@@ -100,6 +100,7 @@ def test_an_alias_does_not_answer_for_a_name_of_another_hosted_zone():
         ([alias("@", f"{CDN}."), given.records("@", "A", "192.0.2.1")], "its ALIAS record is not used for that type"),
         ([alias("@", CDN)], "shop.cdn.example.net.example.com"),
         ([alias("@", "192.0.2.1")], "192.0.2.1"),
+        ([given.records("shop", "ANAME", "ns1.@")], "ns1.@"),
     ],
 )
 def test_an_alias_that_will_not_work_as_meant_gets_a_warning(records, message):

@@ -16,6 +16,7 @@ from dns.rdataset import Rdataset
 from dns.rdatatype import RdataType
 from dns.transaction import Transaction, TransactionManager
 
+from trunkline.documents.zones.alias import type_from_text
 from trunkline.documents.zones.zone import RecordSet, Zone
 
 Key = tuple[dns.name.Name, RdataType]
@@ -88,7 +89,7 @@ class ReceivedZone(TransactionManager):
 
     def _order_of(self, record_set: RecordSet) -> Order:
         name = dns.name.from_text(record_set.name, self.origin)
-        return _order((name, dns.rdatatype.from_text(record_set.type)))
+        return _order((name, type_from_text(record_set.type)))
 
 
 class _Changes(Transaction):

@@ -140,7 +140,7 @@ def _records_after(zone: Zone, changed: NamedSets) -> tuple[RecordSet, ...]:
     records = [record_set for record_set in zone.dynamic_records if record_set.name not in replaced_names]
 
     def canonical_order(record: RecordSet) -> tuple[dns.name.Name, RdataType]:
-        return dns.name.from_text(record.name, origin).canonicalize(), dns.rdatatype.from_text(record.type)
+        return dns.name.from_text(record.name, origin).canonicalize(), type_from_text(record.type)
 
     new_sources = [record_set.source for types in changed.values() for record_set in types.values()]
     for source in new_sources:

@@ -18,7 +18,7 @@ from trunkline.documents.access_domain import ANSWERS_WITH
 from trunkline.documents.config import Config
 from trunkline.documents.dns_name import parse_name, to_text, with_parents
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
-from trunkline.documents.zones.alias import ALIAS
+from trunkline.documents.zones.alias import ALIAS, type_from_text
 from trunkline.documents.zones.dnssec_records import dnssec_problems, signing_problems
 from trunkline.documents.zones.host_warnings import static_aliases
 from trunkline.documents.zones.lexer import without_apex_label, without_apex_labels
@@ -168,7 +168,7 @@ def _apex_labels(zone: Zone) -> FieldProblems:
             yield FieldProblem(f"records.{index}.name", Reason("apex_label", given=raw_set.name, name=name))
         for number, data in enumerate(raw_set.data):
             corrected_data = without_apex_labels(data)
-            if corrected_data != data and not is_text_type(dns.rdatatype.from_text(raw_set.type)):
+            if corrected_data != data and not is_text_type(type_from_text(raw_set.type)):
                 yield FieldProblem(
                     f"records.{index}.data.{number}", Reason("apex_label", given=data, name=corrected_data)
                 )
