@@ -88,7 +88,7 @@ class EventLog:
         log_answers(update.changes, update.left_out)
         if update.left_out:
             log.warning(
-                f"{update.left_out} more lines of access domains were switched than the log keeps of one moment"
+                f"too many answers changed at once: {update.left_out} of these changes are not in the log"
             )
         self._queue(PendingEvents(update.at, statuses, switches=update.changes), changes)
 
