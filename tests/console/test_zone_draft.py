@@ -119,6 +119,14 @@ def test_importing_an_exported_zone_file_changes_nothing() -> None:
     assert draft().with_imported(read_zone_file(text, "example.com", "it").zone, is_whole=True).changes == 0
 
 
+def test_a_file_can_be_imported_into_a_zone_with_dynamic_records() -> None:
+    zone = Zone(**{**body(), "dynamic_records": [{"name": "_acme", "type": "TXT", "ttl": 0, "data": ["token"]}]})
+    exported = write_zone_file(zone)
+    assert "; _acme 0 IN TXT token" in exported
+    imported = read_zone_file(exported, "example.com", "it").zone
+    assert ZoneDraft.of(zone, 7).with_imported(imported, is_whole=True).changes == 0
+
+
 def test_an_imported_zone_file_replaces_all_rows() -> None:
     text = "$TTL 600\n@ NS ns1\nns1 60 A 192.0.2.9\nmail MX 10 mx\n"
     zone_draft = draft().with_imported(read_zone_file(text, "example.com", "it").zone, is_whole=True)

@@ -275,7 +275,7 @@ def _parsed_values(zone: Zone) -> dict[int, Hashable]:
     """The parsed name, type, TTL and data of each record set, by its index. Equal sets have equal values in any
     notation. Invalid sets are left out."""
     values: dict[int, Hashable] = {}
-    for name, sets_by_type in zone.contents.sets.items():
+    for name, sets_by_type in zone.own_contents.sets.items():
         for type_, record_set in sets_by_type.items():
             index = int(record_set.field.removeprefix("records."))
             values[index] = (name, type_, record_set.ttl, frozenset(record_set.rdatas))

@@ -86,8 +86,9 @@ def write_zone_file(zone: Zone) -> str:
     if zone.dynamic_records:
         lines.append("; from dynamic updates:")
     for record_set in zone.dynamic_records:
+        ttl = zone.ttl if record_set.ttl is None else record_set.ttl
         lines += [
-            f"; {record_set.name} {record_set.ttl or zone.ttl} IN {record_set.type} {data}" for data in record_set.data
+            f"; {record_set.name} {ttl} IN {record_set.type} {data}" for data in record_set.data
         ]
     return "\n".join(lines) + "\n"
 
