@@ -87,9 +87,7 @@ class EventLog:
         self._situation = replace(self._situation, config=update.config, availability=update.current)
         log_answers(update.changes, update.left_out)
         if update.left_out:
-            log.warning(
-                f"too many answers changed at once: {update.left_out} of these changes are not in the log"
-            )
+            log.warning(f"too many answers changed at once: {update.left_out} of these changes are not in the log")
         self._queue(PendingEvents(update.at, statuses, switches=update.changes), changes)
 
     @property

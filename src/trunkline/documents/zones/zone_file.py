@@ -87,9 +87,7 @@ def write_zone_file(zone: Zone) -> str:
         lines.append("; from dynamic updates:")
     for record_set in zone.dynamic_records:
         ttl = zone.ttl if record_set.ttl is None else record_set.ttl
-        lines += [
-            f"; {record_set.name} {ttl} IN {record_set.type} {data}" for data in record_set.data
-        ]
+        lines += [f"; {record_set.name} {ttl} IN {record_set.type} {data}" for data in record_set.data]
     return "\n".join(lines) + "\n"
 
 
