@@ -22,7 +22,7 @@ def alert(number: int = 1, event: Event = Event.ADDR_ALERT, title: str = "", bod
         title or f"alert {number}",
         body,
         ("ops",),
-        zone=ZoneInfo("UTC"),
+        time_zone=ZoneInfo("UTC"),
     )
 
 

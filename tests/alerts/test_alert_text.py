@@ -116,7 +116,7 @@ LIMITS = st.builds(TextLimit, st.sampled_from([0, 60, 250]), st.integers(67, 500
 @for_all(st.lists(st.tuples(TEXTS, TEXTS), min_size=1, max_size=40), LIMITS)
 def test_every_message_fits_and_contains_trunkline(texts: list[tuple[str, str]], limit: TextLimit) -> None:
     message = message_of_all([alert(at, title=title, body=body) for at, (title, body) in enumerate(texts)], limit)
-    whole = f"{message.title}\r\n{message.body}" if limit.joined and message.title else message.body
+    whole = f"{message.title}\r\n{message.body}" if limit.title_counts_towards_body and message.title else message.body
     assert message.body
     assert limit.size(whole) <= limit.body
     assert len(message.title) <= (limit.title or 240)

@@ -12,7 +12,7 @@ from tests.alerts.sent_alerts import Clock, Results, alert, group, running
 from trunkline.alerts.delivery import MAX_WAITING, RETRY_DELAYS, Delivery
 from trunkline.alerts.limits import TextLimit
 from trunkline.alerts.pace import BURST, INTERVAL, Pace
-from trunkline.alerts.text import Alert, Write
+from trunkline.alerts.text import Alert, ComposeMessage
 from trunkline.documents.contact_group import Channel, ContactGroup, Event, Severity
 from trunkline.health.events import Message
 from trunkline.results.logs import DeliveryResult
@@ -31,7 +31,7 @@ class Post:
         self.failures = failures
         self.sent: list[tuple[str, Message, bool | None]] = []
 
-    def __call__(self, url: str, write: Write, good: bool | None) -> str | None:
+    def __call__(self, url: str, write: ComposeMessage, good: bool | None) -> str | None:
         self.sent.append((url, write(ROOMY), good))
         self.failures -= 1
         return "the service returned HTTP 500" if self.failures >= 0 else None
@@ -182,7 +182,7 @@ class Late:
         self.calls = 0
         self.let = threading.Event()
 
-    def __call__(self, url: str, write: Write, good: bool | None) -> str | None:
+    def __call__(self, url: str, write: ComposeMessage, good: bool | None) -> str | None:
         self.calls += 1
         self.let.wait(10)
         return None
@@ -211,7 +211,7 @@ async def test_an_attempt_that_never_ends_is_given_up_and_delays_no_others() -> 
     clock = Clock()
     both = [group("json://late"), group("json://quick", name="boss")]
 
-    def send(url: str, write: Write, good: bool | None) -> str | None:
+    def send(url: str, write: ComposeMessage, good: bool | None) -> str | None:
         return late(url, write, good) if "late" in url else None
 
     delivery = Delivery(results, send=send, sleep=clock.sleep, gaps=[5], limit=0.05)
@@ -257,7 +257,7 @@ async def test_errors_in_sending_or_reporting_do_not_stop_delivery() -> None:
     reported = []
     results = Results()
 
-    def send(url: str, write: Write, good: bool | None) -> str | None:
+    def send(url: str, write: ComposeMessage, good: bool | None) -> str | None:
         raise ValueError("json://a-secret")
 
     async def report(outcome: DeliveryResult) -> None:

@@ -218,7 +218,7 @@ def test_what_is_not_sent_is_logged_with_the_reason() -> None:
 def test_times_within_the_text_are_local_too() -> None:
     alert = Site().step("a")[0]
     reasons = AlertReasons(Reason("deleted"), Reason("draining", at=0, why="disks"))
-    body = replace(alert, reasons=reasons).in_zone(ZoneInfo("Asia/Shanghai")).body
+    body = replace(alert, reasons=reasons).in_time_zone(ZoneInfo("Asia/Shanghai")).body
     assert body == "draining since 1970-01-01 08:00:00 UTC+08:00: disks"
 
 

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 import typer
 
-from trunkline.cli.files import located, read_paths
+from trunkline.cli.files import read_paths, with_source_lines
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import text
 
@@ -140,7 +140,7 @@ def test_errors_from_the_node_get_file_and_line() -> None:
         Problem("pool Mobile", "addresses.1.weight", text("is odd", "make it even")),
         Problem("pool Other", "", text("is odd")),
     ]
-    assert [str(problem) for problem in located(reported, read_paths([file]))] == [
+    assert [str(problem) for problem in with_source_lines(reported, read_paths([file]))] == [
         "gtm.yaml:5: pool Mobile: addresses.1.weight: is odd (make it even)",
         "pool Other: is odd",
     ]
@@ -165,5 +165,5 @@ def test_errors_in_several_zone_files_have_their_lines() -> None:
 def test_errors_from_the_node_get_the_line_of_the_record() -> None:
     file = write("example.com.zone", "\n" + ZONE + "www IN A (\n 192.0.2.1 )\n$GENERATE 1-2 host$ IN A 192.0.2.$\n")
     reported = [Problem("zone example.com", f"records.{number}", text("is odd")) for number in range(5)]
-    output = [problem.place for problem in located(reported, read_paths([file]))]
+    output = [problem.place for problem in with_source_lines(reported, read_paths([file]))]
     assert output == [f"example.com.zone:{line}" for line in (2, 3, 4, 6, 6)]

@@ -26,7 +26,7 @@ SERVER = {"name": "server", "endpoint": "192.0.2.1", "monitors": [{"monitor": "w
 
 def fields(kind: str) -> list[Field]:
     layout = LAYOUTS[kind]
-    return [*layout.head, *layout.first, *layout.others]
+    return [*layout.above_table, *layout.below_table, *layout.under_more]
 
 
 def related() -> RelatedDocuments:

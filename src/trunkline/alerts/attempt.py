@@ -10,7 +10,7 @@ from collections.abc import Callable
 
 from trunkline.alerts.channels import missing_url, title_of, url_of
 from trunkline.alerts.limits import TextLimit
-from trunkline.alerts.text import Write, cut, fitted
+from trunkline.alerts.text import ComposeMessage, cut, fit_message
 from trunkline.documents.contact_group import Channel, ContactGroup
 from trunkline.health.events import Message
 from trunkline.results.logs import DeliveryResult
@@ -21,7 +21,7 @@ from trunkline.runtime.threads import in_daemon_thread
 TIMEOUT = 20.0
 """Seconds that one attempt may take. A message to Lark takes six seconds, because Apprise waits for its rate limit."""
 
-Send = Callable[[str, Write, bool | None], str | None]
+Send = Callable[[str, ComposeMessage, bool | None], str | None]
 """A blocking function that sends a message. Its arguments are the channel's URL, a function that writes the message,
 and whether the message is good news (None: neither good nor bad). It returns the error as text, or None on success."""
 
@@ -32,7 +32,7 @@ def sender(destinations: Destinations) -> Send:
     Apprise is not imported until the first message is sent: most nodes never send one, and the import is slow.
     """
 
-    def send(url: str, write: Write, is_good_news: bool | None) -> str | None:
+    def send(url: str, write: ComposeMessage, is_good_news: bool | None) -> str | None:
         if not has_alerts():
             return f"alerts are not installed on this node: pip install {ALERTS}"
         from trunkline.alerts.send import error_of, guarding
@@ -47,7 +47,7 @@ send = sender(DEFAULT)
 """Sends to all destinations that are allowed by default."""
 
 
-def begin(send: Send, url: str, write: Write, is_good_news: bool | None) -> asyncio.Future[str | None]:
+def begin(send: Send, url: str, write: ComposeMessage, is_good_news: bool | None) -> asyncio.Future[str | None]:
     """Starts an attempt in a new thread. The result of the future is the error as text, or None on success."""
 
     def attempt() -> str | None:
@@ -75,7 +75,7 @@ async def send_test(group: ContactGroup, *, limit: float = TIMEOUT, send: Send =
     text = f"This is a test: alerts for the contact group {group.name} are sent to this channel."
 
     def write(text_limit: TextLimit) -> Message:
-        return fitted("a test", text_limit, lambda fits: cut(text, fits))
+        return fit_message("a test", text_limit, lambda fits: cut(text, fits))
 
     async def send_to(channel: Channel) -> DeliveryResult:
         url = url_of(channel)

@@ -68,7 +68,7 @@ class TextLimit:
     """Whether the limit of the body applies to title and body together."""
 
     @property
-    def joined(self) -> bool:
+    def title_counts_towards_body(self) -> bool:
         """Whether the title counts towards the body's limit."""
         return self.shared or not self.title
 

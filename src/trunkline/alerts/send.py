@@ -28,7 +28,7 @@ from trunkline.alerts.credentials import misread_credentials
 from trunkline.alerts.limits import TextLimit, limit_of
 from trunkline.alerts.markup import as_plain_text
 from trunkline.alerts.refusals import reason_of, refusal_of
-from trunkline.alerts.text import Write
+from trunkline.alerts.text import ComposeMessage
 from trunkline.health.events import Message
 from trunkline.runtime.destinations import Destinations
 
@@ -45,7 +45,7 @@ _AUDIT_EVENTS = ("socket.connect", "socket.sendto")
 _DESTINATIONS: ContextVar[Destinations | None] = ContextVar("destinations", default=None)
 
 
-def error_of(url: str, write: Write, is_good_news: bool | None) -> str | None:
+def error_of(url: str, write: ComposeMessage, is_good_news: bool | None) -> str | None:
     """Sends a message, which `write` composes within the limit of the service. Returns None on success, and otherwise
     an error message that contains no part of the URL.
 
@@ -74,7 +74,7 @@ def error_of(url: str, write: Write, is_good_news: bool | None) -> str | None:
     return _cause(captured) or reason_of(service, responses, url) or "the service did not accept the message"
 
 
-def _plain_message(service: str, write: Write, limit: TextLimit) -> Message:
+def _plain_message(service: str, write: ComposeMessage, limit: TextLimit) -> Message:
     """Composes the message, and replaces the characters that the service would read as markup. The limit is applied to
     the text after the replacement, which can have more bytes."""
     make_plain = partial(as_plain_text, service)

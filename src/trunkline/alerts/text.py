@@ -25,16 +25,13 @@ def _line_name(code: str) -> str:
     return " + ".join(map(name_of_line, lines_in(code)))
 
 
-_WITH_LINE_NAMES = Language(ENGLISH.templates, {**ENGLISH.shown, "line": _line_name, "lines": _line_name})
+_ENGLISH_WITH_LINE_NAMES = Language(ENGLISH.templates, {**ENGLISH.shown, "line": _line_name, "lines": _line_name})
 """English with the names of lines instead of their codes."""
 
 
 @dataclass(frozen=True, slots=True)
 class Alert:
-    """A change of status or a problem of a node, to be sent to contact groups.
-
-    See LoggedAlert for `severity`, `not_sent` and `follows`, and AlertSettings for `console_url` and the time `zone`.
-    """
+    """A change of status or a problem of a node, to be sent to contact groups."""
 
     number: int
     """The alert's number in the alert log."""
@@ -52,12 +49,17 @@ class Alert:
     reasons: AlertReasons | None = None
     """Title and body as data, for translation. None in log entries of earlier releases."""
     severity: Severity = Severity.WARNING
+    """Warning or critical. The alert about a recovery has the severity of the failure."""
     not_sent: Reason | None = None
-    follows: tuple[str, ...] = ()
+    """Why the alert is only logged; None if it is sent."""
+    caused_by_addresses: tuple[str, ...] = ()
+    """For the alert of a pool: the addresses that caused it, and that have alerts of their own at the same time."""
     is_flapping: bool = False
-    """Whether the subject is flapping. Another alert then follows when its status is stable."""
+    """Whether the subject is flapping. Another alert is then sent when its status is stable."""
     console_url: str = ""
-    zone: ZoneInfo | None = None
+    """The URL of the console, for the link at the end of a message; empty if there is no link."""
+    time_zone: ZoneInfo | None = None
+    """The time zone of the times in the message; None is the node's time zone."""
 
     @classmethod
     def of(
@@ -72,14 +74,17 @@ class Alert:
         severity: Severity,
     ) -> Self:
         """An alert whose title and body are rendered from these reasons."""
-        title = _WITH_LINE_NAMES(reasons.title)
-        body = _WITH_LINE_NAMES(reasons.body)
+        title = _ENGLISH_WITH_LINE_NAMES(reasons.title)
+        body = _ENGLISH_WITH_LINE_NAMES(reasons.body)
         return cls(number, at, event, kind, key, title, body, groups, reasons, severity)
 
-    def in_zone(self, zone: ZoneInfo | None) -> Self:
+    def in_time_zone(self, time_zone: ZoneInfo | None) -> Self:
         """The alert with all its times in that time zone; None is the node's time zone."""
-        language = Language(ENGLISH.templates, {**_WITH_LINE_NAMES.shown, "at": partial(_local_time, zone)})
-        return replace(self, zone=zone, body=language(self.reasons.body) if self.reasons else self.body)
+        formatters = dict(_ENGLISH_WITH_LINE_NAMES.shown)
+        formatters["at"] = partial(_local_time, time_zone)
+        language = Language(ENGLISH.templates, formatters)
+        body = language(self.reasons.body) if self.reasons else self.body
+        return replace(self, time_zone=time_zone, body=body)
 
 
 MAX_TITLE = 240
@@ -102,12 +107,13 @@ _OUTDATED_RANK = 4
 _NODE_EVENTS = frozenset({Event.NODE_PROBLEM, Event.NODE_RECOVERED})
 """A node may have several problems at once, so an alert with one of these events does not outdate an earlier alert."""
 
-PREFIX_LENGTH = len("trunkline: ")
+TITLE_PREFIX = "trunkline: "
+"""The start of every title."""
 
 TITLE_END_LENGTH = 22
 """A title that is too long loses its middle. It keeps at most this many characters of its end."""
 
-Write = Callable[[TextLimit], Message]
+ComposeMessage = Callable[[TextLimit], Message]
 """A function that composes a message to fit the text limit of a service."""
 
 Fits = Callable[[str], bool]
@@ -123,7 +129,7 @@ def message_of_all(alerts: Sequence[Alert], limit: TextLimit) -> Message:
     address_alerts = {(alert.key, alert.at) for alert in alerts if alert.kind == "address"}
 
     def follows_from_address(alert: Alert) -> bool:
-        return any((address, alert.at) in address_alerts for address in alert.follows)
+        return any((address, alert.at) in address_alerts for address in alert.caused_by_addresses)
 
     alerts = _by_importance([alert for alert in alerts if not follows_from_address(alert)])
     footer = _footer(alerts)
@@ -132,9 +138,10 @@ def message_of_all(alerts: Sequence[Alert], limit: TextLimit) -> Message:
         reason, *details = alert.body.split("\n")
         full_text = f"{alert.body}\n{_severity_and_time(alert)}"
         lines = [reason, _severity_and_time(alert), *details]  # by importance, in case the last lines must be cut
-        return fitted(alert.title, limit, lambda fits: _fit_lines(full_text, lines, fits), footer)
+        compose_body = partial(_fit_lines, full_text, lines)
+        return fit_message(alert.title, limit, compose_body, footer)
     title = f"{alerts[0].title} (+{len(alerts) - 1} more)"
-    return fitted(title, limit, lambda fits: _fit_alerts(alerts, fits), footer)
+    return fit_message(title, limit, partial(_fit_alerts, alerts), footer)
 
 
 def _footer(alerts: Sequence[Alert]) -> str:
@@ -150,8 +157,8 @@ def _footer(alerts: Sequence[Alert]) -> str:
     return f"\n{first_alert.console_url}/"
 
 
-def fitted(title: str, limit: TextLimit, write: Callable[[Fits], str], footer: str = "") -> Message:
-    """A message within the limit. `write` gets a function that checks whether a body fits, and returns such a body.
+def fit_message(title: str, limit: TextLimit, compose_body: Callable[[Fits], str], footer: str = "") -> Message:
+    """Builds a message within `limit`. `compose_body(fits)` must return a body for which `fits(body)` is true.
     `footer` is added if there is room.
 
     If there is hardly any room, the title is sent as the body.
@@ -161,14 +168,14 @@ def fitted(title: str, limit: TextLimit, write: Callable[[Fits], str], footer: s
     def title_fits(text: str) -> bool:
         return len(text) <= max_title and limit.size(text) <= limit.body
 
-    title = _without_middle(f"trunkline: {title}", title_fits)
-    heading = f"{title}\r\n" if limit.joined else ""
+    title = _without_middle(TITLE_PREFIX + title, title_fits)
+    heading = f"{title}\r\n" if limit.title_counts_towards_body else ""
 
     def fits(body: str) -> bool:
         return limit.size(heading + body) <= limit.body
 
     has_room_for_body = fits("m" * MIN_BODY)
-    body = write(fits) if has_room_for_body else ""
+    body = compose_body(fits) if has_room_for_body else ""
     if not body:
         return Message(title="", body=title)
     if fits(body + footer):
@@ -223,13 +230,11 @@ def _by_importance(alerts: Sequence[Alert]) -> list[Alert]:
     later alert about the same subject."""
     last_by_subject = {(alert.kind, alert.key): alert for alert in alerts}
 
-    def rank(alert: Alert) -> tuple[int, int]:
+    def rank(alert: Alert) -> tuple[bool, int]:
         is_outdated = alert is not last_by_subject[alert.kind, alert.key] and alert.event not in _NODE_EVENTS
-        if is_outdated:
-            return 1, _OUTDATED_RANK
-        is_urgent = alert.event in BAD and alert.severity is Severity.CRITICAL
-        urgency = 0 if is_urgent else 1
-        return urgency, _RANK[alert.event]
+        is_urgent = not is_outdated and alert.event in BAD and alert.severity is Severity.CRITICAL
+        event_rank = _OUTDATED_RANK if is_outdated else _RANK[alert.event]
+        return not is_urgent, event_rank  # False sorts first
 
     return sorted(alerts, key=rank)
 
@@ -245,32 +250,38 @@ def _without_middle(title: str, fits: Fits) -> str:
     If wide characters leave little room, less of the end is kept, so that the prefix "trunkline: " stays.
     """
 
-    def shortened(length: int) -> str:
-        return f"{title[:length]}...{title[len(title) - end_length :]}"
+    def shortened(start_length: int, end_length: int) -> str:
+        return f"{title[:start_length]}...{title[len(title) - end_length :]}"
 
     if fits(title):
         return title
     end_length = min(TITLE_END_LENGTH, len(title) // 2)
-    while end_length and not fits(shortened(PREFIX_LENGTH)):
+    while end_length and not fits(shortened(len(TITLE_PREFIX), end_length)):
         end_length -= 1
-    start_length = _largest_fitting(len(title) - end_length, lambda length: fits(shortened(length)))
-    return shortened(start_length)
+    start_length = _largest_fitting(len(title) - end_length, lambda length: fits(shortened(length, end_length)))
+    return shortened(start_length, end_length)
 
 
 def _largest_fitting(limit: int, fits: Callable[[int], bool]) -> int:
     """The greatest number up to `limit` that fits; 0 if none does. Assumes that all smaller numbers fit too."""
-    # A binary search. The index of the first number that does not fit is the count of the numbers that do.
-    return bisect_left(range(1, limit + 1), True, key=lambda number: not fits(number))
+
+    def is_too_large(number: int) -> bool:
+        return not fits(number)
+
+    # A binary search for the first number that is too large. Its index is the count of the numbers that fit, and
+    # because the numbers start at 1, that count is also the greatest of them.
+    numbers = range(1, limit + 1)
+    return bisect_left(numbers, True, key=is_too_large)
 
 
 def _severity_and_time(alert: Alert) -> str:
     """Severity and local time, such as `Critical, 2026-01-02 11:04:05 UTC+08:00`."""
     severity = alert.severity.title() if alert.event in BAD else "Resolved"
-    return f"{severity}, {_local_time(alert.zone, alert.at)}"
+    return f"{severity}, {_local_time(alert.time_zone, alert.at)}"
 
 
-def _local_time(zone: ZoneInfo | None, at: float) -> str:
-    local_time = datetime.fromtimestamp(at, UTC).astimezone(zone)
+def _local_time(time_zone: ZoneInfo | None, at: float) -> str:
+    local_time = datetime.fromtimestamp(at, UTC).astimezone(time_zone)
     iso_text = local_time.isoformat(timespec="seconds")  # such as 2026-01-02T11:04:05+08:00
     offset = iso_text[len("2026-01-02T11:04:05") :]
     offset = offset.removeprefix("+00:00")  # UTC itself is written without an offset

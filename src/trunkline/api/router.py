@@ -6,6 +6,7 @@ An unknown parameter is an error, because a misspelled filter would otherwise re
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Set
+from functools import partial
 from typing import Annotated, Any, TypeVar
 
 from fastapi import APIRouter, Depends, Query, Request
@@ -16,7 +17,7 @@ from starlette.routing import BaseRoute, compile_path
 from trunkline.api.access import Caller
 from trunkline.api.errors import ERROR_RESPONSES
 from trunkline.control.roles import ADMINS, refusal
-from trunkline.documents.reading.read import nearest
+from trunkline.documents.reading.read import suggest_similar
 from trunkline.documents.token import Role
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
@@ -26,8 +27,11 @@ F = TypeVar("F", bound=Callable[..., Any])
 PREFIX = "/v1"
 
 FORWARDED_BY_REPLICAS = frozenset({"POST /nodes/promote"})
-"""Routes that admins call, and that also accept a replica's token only because replicas forward the request. If such a
-request is refused, the error names only the role admin."""
+"""Admin routes that replicas forward, and which therefore accept a replica's token too. If such a request is refused,
+the error names only the role admin."""
+
+MAX_SHOWN_NAME = 80
+"""An error shows at most this many characters of the name of an unknown parameter."""
 
 JSON = "application/json"
 
@@ -74,7 +78,7 @@ class V1Router(APIRouter):
         role_names = [role for role in Role if role in roles]
         openapi_extra = options.pop("openapi_extra", {}) | {"x-roles": role_names}
         if body:
-            openapi_extra["requestBody"] = lambda: _request_body(body() if callable(body) else body)
+            openapi_extra["requestBody"] = partial(_request_body, body)  # LateRoute calls it when the route is built
         guards = [Depends(require_role), Depends(refuse_unknown)]
         return self.api_route(
             path, methods=[method], summary=summary, dependencies=guards, openapi_extra=openapi_extra, **options
@@ -96,7 +100,8 @@ def schema_reference(model: type) -> dict[str, str]:
     return {"$ref": f"#/components/schemas/{model.__name__}"}
 
 
-def _request_body(schemas: Schemas) -> dict[str, Any]:
+def _request_body(body: Body) -> dict[str, Any]:
+    schemas = body() if callable(body) else body
     return {"required": True, "content": {media_type: {"schema": schema} for media_type, schema in schemas.items()}}
 
 
@@ -153,4 +158,6 @@ def _query_parameter_names(dependant: Dependant) -> Iterator[str]:
 
 def _unknown_parameter(name: str, known_names: tuple[str, ...]) -> Problem:
     reason = Reason("unknown_parameter")
-    return Problem("query", name[:80], reason.with_remedy(nearest(name, known_names)) if known_names else reason)
+    if known_names:
+        reason = reason.with_remedy(suggest_similar(name, known_names))
+    return Problem("query", name[:MAX_SHOWN_NAME], reason)

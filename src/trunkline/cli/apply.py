@@ -12,7 +12,7 @@ import typer
 
 from trunkline.cli.changes import ListAll, print_change, render_applied, render_plan
 from trunkline.cli.errors import HAS_CHANGES
-from trunkline.cli.files import located, read_paths, reading_warnings
+from trunkline.cli.files import read_paths, reading_warnings, with_source_lines
 from trunkline.cli.json_files import count_objects, unvalidated_sections
 from trunkline.cli.options import AllNodes, IfRevision, Origin, Paths, Reason
 from trunkline.cli.progress import waiting_for_node
@@ -56,7 +56,7 @@ def apply(
     session.refuse_without_token()
     send = partial(session.client.apply, why=reason, prune=prune, expected=if_revision)
     result, parsed = _send_files(session, paths, origin, send)
-    locate = partial(located, parsed=parsed)
+    locate = partial(with_source_lines, parsed=parsed)
     print_change(session, result, wait, partial(render_applied, locate=locate))
 
 
@@ -76,7 +76,7 @@ def plan(
     session.refuse_without_token()
     send = partial(session.client.plan, prune=prune)
     result, parsed = _send_files(session, paths, origin, send)
-    locate = partial(located, parsed=parsed)
+    locate = partial(with_source_lines, parsed=parsed)
     session.print(result, render_plan(result, locate, list_all=list_all))
     if detailed and (result.documents or result.answers):
         raise typer.Exit(HAS_CHANGES)
@@ -138,4 +138,4 @@ def problems_located(parsed: Parsed) -> Iterator[None]:
     try:
         yield
     except DocumentError as error:
-        raise DocumentError(located(error.problems, parsed)) from None
+        raise DocumentError(with_source_lines(error.problems, parsed)) from None

@@ -7,7 +7,7 @@ from dataclasses import asdict
 from pathlib import Path
 
 from trunkline.cli.errors import escape
-from trunkline.cli.files import documents_of, located, read_paths, reading_warnings
+from trunkline.cli.files import documents_of, read_paths, reading_warnings, with_source_lines
 from trunkline.cli.output import count
 from trunkline.cli.session import print_json
 from trunkline.documents.check import check, refused_names
@@ -45,9 +45,9 @@ def check_paths(
     if not problems:
         problems = [problem for group in config.contact_groups.values() for problem in check_channels(group)]
     if problems:
-        raise DocumentError(located(problems, parsed))
+        raise DocumentError(with_source_lines(problems, parsed))
     config_warnings = [*missing_records_warnings, *warn(config), *warn_of_lines(config)]
-    warnings = reading_warnings(parsed) + located(config_warnings, parsed)
+    warnings = reading_warnings(parsed) + with_source_lines(config_warnings, parsed)
     if as_json:
         print_json({"documents": len(parsed), "warnings": [asdict(warning.texts) for warning in warnings]})
         return

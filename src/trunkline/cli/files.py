@@ -10,10 +10,10 @@ from pathlib import Path
 import typer
 
 from trunkline.cli.limited_file import STDIN, name_of, read_limited
-from trunkline.cli.zone_files import read_zone, with_settings
+from trunkline.cli.zone_files import merge_zone_settings, read_zone
 from trunkline.documents.config import Key
 from trunkline.documents.document import Document
-from trunkline.documents.field_problem import findings, problems_of
+from trunkline.documents.field_problem import problems_of, run_rule
 from trunkline.documents.kinds import SECTIONS
 from trunkline.documents.reading.decode import Decoded, decode, guess_warning, is_packed
 from trunkline.documents.reading.read import ParsedDocument, duplicate, read_texts
@@ -26,8 +26,8 @@ from trunkline.runtime.memory import gc_paused
 ZONE_SUFFIX = ".zone"
 SUFFIXES = (".yaml", ".yml", ".json", ZONE_SUFFIX)
 
-MAX_NAMES = 5
-"""The most ignored files that a warning names."""
+MAX_LISTED_FILES = 5
+"""A warning lists at most this many ignored files."""
 
 SOA_SEARCH_BYTES = 65_536
 """How many bytes at the start of a file are searched for an SOA record."""
@@ -57,10 +57,11 @@ def read_paths(paths: Sequence[Path], origin: str | None = None) -> tuple[Parsed
             except Exception as error:
                 problems += problems_of(error, name_of(path))
     if zone_files:
-        parsed = list(with_settings(parsed))
+        parsed = list(merge_zone_settings(parsed))
         problems += _duplicates(parsed)
     if problems:
-        raise DocumentError([*problems, *located(_zone_problems(parsed), parsed)])
+        problems += with_source_lines(_zone_problems(parsed), parsed)
+        raise DocumentError(problems)
     return _with_warnings(tuple(parsed), list(_ignored_zone_files(paths)))
 
 
@@ -82,10 +83,10 @@ def documents_of(parsed: Iterable[ParsedDocument]) -> list[Document]:
     return [item.document for item in parsed]
 
 
-def located(problems: Iterable[Problem], parsed: Iterable[ParsedDocument]) -> list[Problem]:
+def with_source_lines(problems: Iterable[Problem], parsed: Iterable[ParsedDocument]) -> list[Problem]:
     """Replaces the place of each problem, such as "pool mobile", with the file and line of that document."""
     problems = list(problems)
-    if not problems:  # the usual case, which saves indexing a large number of documents
+    if not problems:  # usually there are none; then do not build the index, which may be large
         return []
     by_title = {f"{item.document.kind} {item.document.key}": item for item in parsed}
     return [_locate(problem, by_title) for problem in problems]
@@ -121,8 +122,8 @@ def _ignored_zone_files(paths: Iterable[Path]) -> Iterator[Problem]:
         ignored_names = [str(name) for name in relative_paths if not _is_hidden(name) and _has_soa(folder / name)]
         if not ignored_names:
             continue
-        name_list = ", ".join(ignored_names[:MAX_NAMES])
-        if len(ignored_names) > MAX_NAMES:
+        name_list = ", ".join(ignored_names[:MAX_LISTED_FILES])
+        if len(ignored_names) > MAX_LISTED_FILES:
             name_list += f" … ({len(ignored_names)})"
         reason = text(f"not read, because the name does not end in {ZONE_SUFFIX}: {name_list}", "rename zone files")
         yield Problem(str(folder), "", reason)
@@ -145,7 +146,8 @@ def _zone_files(files: Sequence[Path], named_paths: set[Path], origin: str | Non
     """The zone files among these files.
 
     With `--origin` there must be exactly one zone file, and it can have any name. If no file ends in .zone, it is
-    sought among `named_paths`, the arguments of the command. Files with the suffix of YAML or JSON come last.
+    sought among `named_paths`, the arguments of the command. An argument with a YAML or JSON suffix is used only if
+    there is no other.
     """
     zone_files = [path for path in files if path.suffix == ZONE_SUFFIX]
     if not origin:
@@ -206,9 +208,9 @@ def _decode_file(path: Path, problems: list[Problem], *, keep_bytes: bool = Fals
 
 def _looks_like_zone_file(text: str) -> bool:
     """Whether some line begins with a record or a directive, and no line begins with a section of documents."""
-    return not _SECTION_START.search(text) and bool(
-        _RECORD_OR_DIRECTIVE.search(text)
-    )  # the first search ends early in large YAML files
+    if _SECTION_START.search(text):  # this search comes first, because it ends early in large YAML files
+        return False
+    return bool(_RECORD_OR_DIRECTIVE.search(text))
 
 
 def _with_warnings(parsed: tuple[ParsedDocument, ...], warnings: Sequence[Problem]) -> tuple[ParsedDocument, ...]:
@@ -239,7 +241,7 @@ def _zone_problems(parsed: Iterable[ParsedDocument]) -> Iterator[Problem]:
     """
     zones = (document for document in documents_of(parsed) if isinstance(document, Zone))
     for zone in zones:
-        for problem in findings(zone_problems, zone):
+        for problem in run_rule(zone_problems, zone):
             yield problem.at(f"{zone.kind} {zone.key}")
 
 
@@ -249,5 +251,5 @@ def _locate(problem: Problem, by_title: Mapping[str, ParsedDocument]) -> Problem
         return problem
     steps = [step for step in problem.field.split(".") if step]
     path = tuple(int(step) if step.isdecimal() else step for step in steps)  # "pools.0" becomes ("pools", 0)
-    field = ": ".join(part for part in (problem.place, problem.field) if part)
-    return Problem(parsed.locate(path), field, problem.reason)
+    object_and_field = ": ".join(part for part in (problem.place, problem.field) if part)  # "pool mobile: addresses.0"
+    return Problem(parsed.locate(path), object_and_field, problem.reason)

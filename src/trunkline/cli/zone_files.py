@@ -32,7 +32,7 @@ def read_zone(path: Path, origin: str, text: str) -> ParsedDocument:
     return ParsedDocument(result.zone, partial(_locate, name, result.locations), result.warnings, only_records=True)
 
 
-def with_settings(parsed: Sequence[ParsedDocument]) -> tuple[ParsedDocument, ...]:
+def merge_zone_settings(parsed: Sequence[ParsedDocument]) -> tuple[ParsedDocument, ...]:
     """Merges each zone from a zone file with its settings: a YAML document for the same zone that has no records."""
     zone_files = {item.document.key: item for item in parsed if item.only_records}
     merged_zones: dict[str, ParsedDocument] = {}

@@ -12,7 +12,7 @@ from pkgutil import iter_modules
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from trunkline.console import locale_zh
-from trunkline.console.locale_zh.reasons import CERTIFICATE_ERRORS, REASONS_OF_NODES, STATES
+from trunkline.console.locale_zh.reasons import AUTOMATIC_CHANGE_REASONS, CERTIFICATE_ERRORS, STATES
 from trunkline.console.locale_zh.reasons import REASONS as CHINESE_REASONS
 from trunkline.documents.line_names import lines_in
 from trunkline.errors import Conflict, DocumentError, Problem
@@ -107,7 +107,7 @@ class Translator:
 
     def change_reason(self, reason: str) -> str:
         """Translates the reason of a write if a node generated it. Reasons that users typed stay as they are."""
-        return REASONS_OF_NODES.get(reason, reason) if self.language == "zh" else reason
+        return AUTOMATIC_CHANGE_REASONS.get(reason, reason) if self.language == "zh" else reason
 
     @cached_property
     def _reasons(self) -> Language:

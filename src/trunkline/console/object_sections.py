@@ -198,7 +198,7 @@ def main_settings(t: Translator, kind: str, body: Values) -> Iterator[tuple[str,
         if field.name in ("name", "enabled") or is_empty or not field.applies(body):
             continue
         is_conditional = not field.applies({})
-        if field not in layout.others or is_conditional or value != fields[field.name].default:
+        if field not in layout.under_more or is_conditional or value != fields[field.name].default:
             yield t(field.label), _value_text(t, field, value)
 
 

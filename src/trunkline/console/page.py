@@ -86,7 +86,7 @@ class PageContext:
     """The parameters in the path of the page's URL."""
     query: Mapping[str, str]
     """The parameters in the query string of the page's URL."""
-    updates: list[Callable[[], Awaitable[None]]] = field(default_factory=list)
+    after_write: list[Callable[[], Awaitable[None]]] = field(default_factory=list)
     """Functions that each read and show one part of the page. All of them run after a write."""
 
     @property
@@ -145,7 +145,7 @@ class PageContext:
     async def wait_for_revision(self, revision: int) -> None:
         """Returns when this page shows that revision of the documents, or after WRITE_TIMEOUT."""
         await self.feed.wait_for_revision(revision)
-        for update in self.updates:
+        for update in self.after_write:
             await update()
 
     async def try_call(self, work: Callable[P, Any], *args: P.args, **kwargs: P.kwargs) -> bool:

@@ -81,18 +81,18 @@ class NodeReader:
         cache_key = (row_type, limit, order, *sorted(filters.items()))
         return self._read_once(read_at, cache_key, read)
 
-    def documents(self, state: ConsoleState, ids: Collection[DocumentId]) -> ConsoleState:
+    def get_documents(self, state: ConsoleState, ids: Collection[DocumentId]) -> ConsoleState:
         """The feed's state with these documents, everything that they use, and the status rows of all of them.
         Documents that do not exist are left out."""
         return self._read_once(state.read_at, frozenset(ids), lambda: self.read_documents(state, ids))
 
     def forget_documents(self, ids: Collection[DocumentId]) -> None:
-        """Makes the next call of `documents` with these IDs ask the node."""
+        """Makes the next call of `get_documents` with these IDs ask the node."""
         with self._lock:
             self._cache.pop(frozenset(ids), None)
 
     def read_documents(self, state: ConsoleState, ids: Iterable[DocumentId]) -> ConsoleState:
-        """Returns the same as `documents`, but always reads from the node and not from the cache."""
+        """Returns the same as `get_documents`, but always reads from the node and not from the cache."""
         keys_by_kind: dict[str, list[str]] = {}
         for kind, key in ids:
             # The node returns an override as a dependency of its address, which has the same key.

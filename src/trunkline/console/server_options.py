@@ -1,4 +1,4 @@
-"""The section Nodes of the page Settings: a form with an input for each field in the schema of the settings."""
+"""The "Nodes" section of the Settings page: a form that is generated from the schema of the settings."""
 
 from __future__ import annotations
 
@@ -63,8 +63,9 @@ class _Form:
         self._readers: dict[str, Callable[[], Json]] = {}
         """Path of a field → function that returns the value of its input."""
         schemas = setting_fields()
-        for group, paths in groupby(sorted(schemas, key=_position), key=_panel_key):
-            with panel(self._t(GROUPS.get(group, group))), ui.element("div").classes("settings-form"):
+        ordered_paths = sorted(schemas, key=_position)
+        for panel_key, paths in groupby(ordered_paths, key=_panel_key):
+            with panel(self._t(GROUPS.get(panel_key, panel_key))), ui.element("div").classes("settings-form"):
                 for path in paths:
                     schema = schemas[path]
                     value = value_at(body, path, schema.default)
@@ -91,7 +92,8 @@ class _Form:
         draw = self.fields.lines if schema.type == "array" else self.fields.text
         text = input_text(value) if value != schema.default else ""  # the placeholder shows the default
         text_input = draw(path, label, value=text, hint=hint)
-        text_input.props("stack-label").props["placeholder"] = default
+        text_input.props("stack-label")
+        text_input.props["placeholder"] = default
         self._readers[path] = lambda: parse_value(schema, text_input.value or "")
         return text_input
 
@@ -119,8 +121,8 @@ def _position(path: str) -> int:
 def _panel_key(path: str) -> str:
     """The key in GROUPS of the panel that shows a field.
 
-    The key is the field's section: "dns" for "dns.nsid", and "" for a top-level field. A field that has a panel of its
-    own is its own key.
+    If GROUPS lists the field's full path, that path is the key. Otherwise the key is the field's section: "dns" for
+    "dns.nsid", and "" for a top-level field.
     """
     return path if path in GROUPS else path.rpartition(".")[0]
 
@@ -160,5 +162,7 @@ def body_of(values: Mapping[str, Json], remark: str) -> dict[str, Json]:
 
 
 def parse_value(schema: Schema, text: str) -> Json:
-    """The value of an input; empty means the default."""
-    return schema.read(text) if text.strip() or schema.type == "array" else schema.default
+    """The value of an input. An empty input means the default, except that an empty list stays empty."""
+    if not text.strip() and schema.type != "array":
+        return schema.default
+    return schema.read(text)

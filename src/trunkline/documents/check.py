@@ -20,8 +20,8 @@ from trunkline.documents.field_problem import (
     FieldProblems,
     MissingReference,
     duplicate_members,
-    findings,
     missing,
+    run_rule,
 )
 from trunkline.documents.index import in_order
 from trunkline.documents.ip_text import is_address
@@ -68,7 +68,7 @@ def check(config: Config, known_lines: Container[str], changed: Iterable[Key] | 
     once_per_settings = OncePerSettings()
     cycles = cname_cycles(config)
     for document in _affected(config, changed):
-        for problem in findings(_problems_of, document, config, known_lines, once_per_settings, cycles):
+        for problem in run_rule(_problems_of, document, config, known_lines, once_per_settings, cycles):
             if isinstance(problem, MissingReference) and len(problems) < MAX_SUGGESTIONS:
                 problem = problem.with_suggestion()
             problems.append(problem.at(f"{document.kind} {document.key}"))

@@ -73,7 +73,7 @@ def internal_error(error: Exception) -> Reason:
     return Reason("internal_error", error=f"{type(error).__name__}{position}")
 
 
-def findings(rule: Callable[..., Iterable[FieldProblem]], *arguments: Any) -> FieldProblems:
+def run_rule(rule: Callable[..., Iterable[FieldProblem]], *arguments: Any) -> FieldProblems:
     """Yields the problems from `rule(*arguments)`. If the rule raises an exception, that becomes one more problem."""
     try:
         yield from rule(*arguments)

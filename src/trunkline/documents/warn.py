@@ -11,7 +11,7 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import DOMAIN_EVENTS
 from trunkline.documents.dns_name import parse_name
 from trunkline.documents.document import Document
-from trunkline.documents.field_problem import FieldProblem, FieldProblems, findings
+from trunkline.documents.field_problem import FieldProblem, FieldProblems, run_rule
 from trunkline.documents.large_sort import sorted_in_steps
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.reference import Share
@@ -19,7 +19,7 @@ from trunkline.documents.settings import DEFAULT_SETTINGS, Settings
 from trunkline.documents.zones.host_warnings import HostWarnings, affected_through_hosts, unsteered_records
 from trunkline.documents.zones.records import ALLOWED_WITH_CNAME
 from trunkline.documents.zones.rules import cname_targets
-from trunkline.documents.zones.warnings import above_in, zone_warnings
+from trunkline.documents.zones.warnings import covering_dname, zone_warnings
 from trunkline.documents.zones.wildcard_gaps import gap_problems
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Problem
@@ -33,7 +33,7 @@ def warn(config: Config, changed: Iterable[Key] | None = None) -> list[Problem]:
     host_warnings = HostWarnings(config)
     warnings = []
     for document in _affected(config, changed):
-        for warning in findings(_warnings_of_document, document, config, once_per_settings, host_warnings):
+        for warning in run_rule(_warnings_of_document, document, config, once_per_settings, host_warnings):
             warnings.append(warning.at(f"{document.kind} {document.key}"))
     return warnings
 
@@ -43,11 +43,12 @@ def _affected(config: Config, changed: Iterable[Key] | None) -> Iterable[Documen
     if changed is None:
         return config.documents.values()
     affected = config.dependent_names(changed)
-    changed_zones = set(affected.get(Zone.kind, ()))  # zones refer to nothing, so these were changed themselves
+    # A zone depends on no other document, so it is in `affected` only if it was changed itself.
+    changed_zones = set(affected.get(Zone.kind, ()))
     if changed_zones:
         keys = [*_inside_zones(changed_zones, config), *affected_through_hosts(changed_zones, config)]
         for kind, key in keys:
-            affected.setdefault(kind, {})[key] = None
+            affected.setdefault(kind, {})[key] = None  # the inner dictionary serves as an ordered set
     documents: list[Document] = []
     for kind in sorted(affected):
         documents_of_kind = config.of_kind(kind)
@@ -62,7 +63,8 @@ def _inside_zones(zones: Container[str], config: Config) -> Iterator[Key]:
         if zone and zone.name in zones:
             yield AccessDomain.kind, key
     for name in config.zones:
-        parent = config.zone_of(name.partition(".")[2])
+        _, _, parent_name = name.partition(".")
+        parent = config.zone_of(parent_name)
         if parent and parent.name in zones:
             yield Zone.kind, name
 
@@ -113,11 +115,11 @@ def _warnings_of_access_domain(
     yield from _warnings_of_other_records(domain, zone, config)
     yield from gap_problems(domain, zone, config)
     yield from unsteered_records(domain, zone, config)
-    yield from host_warnings.of_hints(domain)
+    yield from host_warnings.svcb_hint_warnings(domain)
     if targets := once_per_settings(cname_targets, domain, config):
         _, field = targets[0]
-        yield from host_warnings.of_alias(domain, field)
-        yield from _warnings_of_shared_alias(domain, zone, config)
+        yield from host_warnings.cname_target_warnings(domain, field)
+        yield from _warnings_of_weighted_cname(domain, zone, config)
 
 
 def _warnings_of_steering(domain: SteeringSettings, config: Config) -> FieldProblems:
@@ -147,9 +149,10 @@ def _warnings_of_alerts(domain: SteeringSettings) -> FieldProblems:
 def _warnings_of_other_records(domain: AccessDomain, zone: Zone, config: Config) -> FieldProblems:
     """Warns if the access domain hides other records at its name, or is itself below a DNAME record."""
     other_types = set(_types_with_other_targets(domain, config))
-    if zone.contents.dnames or not zone.contents.has_none_at(domain.name):
+    may_have_records = not zone.contents.has_none_at(domain.name)
+    if zone.contents.dnames or may_have_records:  # most access domains skip this, which saves parsing their names
         name = parse_name(domain.name)
-        if dname_owner := above_in(name, zone.contents.dnames):
+        if dname_owner := covering_dname(name, zone.contents.dnames):
             yield FieldProblem("name", Reason("dname_above", above=dname_owner, name=domain.name))
         types_at_name = zone.contents.sets.get(name, {})
         other_types.update(type_.name for type_ in types_at_name if type_ not in ALLOWED_WITH_CNAME)
@@ -164,14 +167,15 @@ def _warnings_of_other_records(domain: AccessDomain, zone: Zone, config: Config)
         yield FieldProblem(field, Reason("cname_hides_records", types=types, name=domain.name, zone=zone.name))
 
 
-def _warnings_of_shared_alias(domain: AccessDomain, zone: Zone, config: Config) -> FieldProblems:
+def _warnings_of_weighted_cname(domain: AccessDomain, zone: Zone, config: Config) -> FieldProblems:
     """Warns if weights give a CNAME to only some of the queries, and nothing else answers the other address type.
 
-    The CNAME of an access domain for A then does not answer AAAA queries, and the reverse.
+    For example, if an access domain of type A returns its CNAME only sometimes, AAAA queries do not get that CNAME.
     """
     pools = (config.pools[ref.pool] for ref in domain.pools)
     pool_types = {pool.type for pool in pools if pool.enabled}
-    if len(pool_types) < 2 or not find_policy(domain.policy).by_weight:
+    mixes_ips_and_cnames = len(pool_types) > 1
+    if not mixes_ips_and_cnames or not find_policy(domain.policy).by_weight:
         return
     other_type = "AAAA" if domain.type == "A" else "A"
     other_domain = config.access_domains.get(f"{domain.name}/{other_type}")
@@ -184,7 +188,7 @@ def _types_with_other_targets(domain: AccessDomain, config: Config) -> list[str]
     """The types of the other enabled access domains at this name whose CNAME targets differ from those of `domain`.
     The difference matters, because clients query A and AAAA separately."""
     types: list[str] = []
-    for type_ in ANSWERS_WITH:
+    for type_ in ANSWERS_WITH:  # its keys are the record types that an access domain can have
         other = config.access_domains.get(f"{domain.name}/{type_}")
         if other is domain or other is None or not other.enabled:
             continue
@@ -198,7 +202,7 @@ def _target_names(domain: AccessDomain, config: Config) -> set[str]:
 
 
 def _warnings_of_members(field: str, owner: SteeringSettings | Pool, members: Sequence[Share]) -> FieldProblems:
-    """Warns about settings of a list of pools or addresses that its policy ignores, or that it needs but lacks."""
+    """Warns if a pool or access domain has settings that its policy ignores, or lacks some that the policy needs."""
     policy = find_policy(owner.policy)
     if owner.sequence_mode == "non_preemptive" and not policy.keeps_active:
         reason = Reason("sequence_mode_ignored", policy=policy.name, policies=policies_with("keeps_active"))

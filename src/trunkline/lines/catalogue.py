@@ -3,7 +3,7 @@
     default
     ├── telecom ─── cn_telecom_huanan ── cn_telecom_guangdong    three carriers have areas and provinces
     ├── edu ─────── cn_edu_guangdong                             three more have provinces only
-    ├── internal ── cn_region_huanan ─── cn_region_guangdong
+    ├── internal ── cn_region_huanan ─── cn_region_guangdong     mainland China, with any carrier
     ├── oversea ─── os_asia ──────────── os_asia_jp
     ├── search ──── google
     └── aliyun ──── aliyun_r_cn-beijing
@@ -82,6 +82,7 @@ def catalogue() -> Mapping[str, Line]:
         category = Category[row["category"].upper()]
         lines[row["code"]] = Line(row["code"], row["name"], row["zh"], row["parent"] or None, category)
     for carrier in (*CARRIERS_WITH_AREAS, *CARRIERS_WITH_PROVINCES):
+        # "region" stands for any carrier. Its lines are below "internal", the line of mainland China.
         root = lines["internal" if carrier == "region" else carrier]
         lines |= {line.code: line for line in _subdivide(root, carrier)}
     for row in read_rows("continents.csv"):
@@ -159,7 +160,8 @@ def _subdivide(root: Line, carrier: str) -> Iterator[Line]:
 
 
 def _subline(root: Line, code: str, parent: str, name: str, zh: str) -> Line:
-    """A line below `root`. Below a carrier, its names begin with the names of the carrier."""
+    """A line below `root`. If `root` is a carrier, the line's English and Chinese names are prefixed with the
+    carrier's."""
     if root.category is Category.REGION:
         return Line(code, name, zh, parent, root.category)
     return Line(code, f"{root.name}, {name}", f"{root.zh}{zh}", parent, root.category)

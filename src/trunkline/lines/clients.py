@@ -21,22 +21,22 @@ def clients_on(lines: Iterable[str], table: LineTable, representatives: Iterable
     return clients
 
 
-def client_on(code: str, clients: Mapping[str, tuple[str, ...]]) -> str | None:
-    """The client that fits the line best, which has the line earliest in its list; None if no client is on the line.
-
-    `clients` has the lines of each client, the best first.
-    """
-    matching = [client for client, lines in clients.items() if code in lines]
-    return min(matching, key=lambda client: clients[client].index(code), default=None)
+def client_on(code: str, lines_by_client: Mapping[str, tuple[str, ...]]) -> str | None:
+    """`lines_by_client` has the lines of each client, the best first. Returns the client that ranks the line `code`
+    highest, or None if no client is on that line."""
+    matching = [client for client, lines in lines_by_client.items() if code in lines]
+    return min(matching, key=lambda client: lines_by_client[client].index(code), default=None)
 
 
 def any_client_on(code: str, table: LineTable) -> str | None:
-    """Any address on the line, or None. This finds lines that are no client's best line, or have only IPv6 clients."""
-    classes = {number for number, lines in enumerate(table.classes) if code in lines}
-    if not classes:
+    """Searches the whole table for an address on the line; None if there is none. This also works for lines that no
+    representative is on, such as those with only IPv6 clients."""
+    # A class is a list of lines that some clients share. Each range of addresses has the number of its class.
+    matching_class_numbers = {number for number, lines in enumerate(table.classes) if code in lines}
+    if not matching_class_numbers:
         return None  # saves searching a million ranges
-    for ranges in table.client_classes.halves:
-        for position, client_class in enumerate(ranges.classes):
-            if client_class in classes:
+    for ranges in table.client_classes.halves:  # the IPv4 ranges, then the IPv6 ranges
+        for position, class_number in enumerate(ranges.classes):
+            if class_number in matching_class_numbers:
                 return str(to_address(ranges.bits, ranges.first(position)))
     return None

@@ -164,7 +164,7 @@ def alert_entry(alert: Alert) -> LogEntry:
         "body": alert.body,
         "groups": list(alert.groups),
         "severity": str(alert.severity),
-        "follows": list(alert.follows),
+        "follows": list(alert.caused_by_addresses),
         "flapping": alert.is_flapping,
         "not_sent": alert.not_sent.as_json() if alert.not_sent else None,
     }
@@ -184,7 +184,7 @@ def alert_of(entry: LogEntry) -> Alert:
         alert,
         severity=Severity(body.get("severity", "warning")),
         not_sent=read_reason(not_sent, not_sent["code"]) if not_sent else None,
-        follows=tuple(body.get("follows", ())),
+        caused_by_addresses=tuple(body.get("follows", ())),
         is_flapping=body.get("flapping", False),
     )
 

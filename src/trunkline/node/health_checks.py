@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import replace
+from functools import partial
 from typing import NamedTuple
 
 from trunkline.documents.config import Config, count_changes
@@ -14,7 +15,7 @@ from trunkline.health.health_state import ExpectedTask, HealthState
 from trunkline.health.lookup import HostNews
 from trunkline.health.observation import Report, Task
 from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
-from trunkline.probes.assignment import Assignment, assignments_of, changed_checks, expected_of
+from trunkline.probes.assignment import Assignment, addresses_with_changed_checks, assignments_of, expected_of
 from trunkline.probes.prober import Prober
 from trunkline.probes.scheduler import MAX_CONCURRENT_CHECKS, CheckScheduler, Tallies
 from trunkline.results.checks import TaskState
@@ -29,11 +30,14 @@ News = Report | HostNews
 
 
 class _ChangedTasks(NamedTuple):
-    """New tasks. They replace the tasks in `former`, or all tasks if `former` is None."""
+    """A change of the health tasks."""
 
     former: Mapping[Task, ExpectedTask] | None
+    """The tasks that are replaced; None if all tasks are."""
     expected: Mapping[Task, ExpectedTask]
+    """The new tasks on which reports are expected, from any location."""
     assignments: Mapping[Task, Assignment]
+    """The new tasks that this location runs."""
 
 
 class _Basis(NamedTuple):
@@ -45,41 +49,46 @@ class _Basis(NamedTuple):
 
 def _compare(before: _Basis | None, after: _Basis, location: str) -> _ChangedTasks:
     """The tasks of the addresses that differ between `before` and `after`; all tasks if `before` is None."""
-    names = None
+    address_names = None
     former = None
     if before:
-        names = {*changed_checks(before.config, after.config), *_with_other_ips(before, after)}
-        former = expected_of(before.config, location, names, before.resolutions)
-    expected = expected_of(after.config, location, names, after.resolutions)
-    return _ChangedTasks(former, expected, assignments_of(after.config, location, names, after.resolutions))
+        address_names = set(addresses_with_changed_checks(before.config, after.config))
+        address_names.update(_addresses_with_changed_ips(before, after))
+        former = expected_of(before.config, location, address_names, before.resolutions)
+    expected = expected_of(after.config, location, address_names, after.resolutions)
+    assignments = assignments_of(after.config, location, address_names, after.resolutions)
+    return _ChangedTasks(former, expected, assignments)
 
 
-def _with_other_ips(before: _Basis, after: _Basis) -> list[str]:
+def _addresses_with_changed_ips(before: _Basis, after: _Basis) -> list[str]:
     """The names of the monitored addresses whose hosts may have other IP addresses in `after` than in `before`."""
     hosts = after.resolutions.changed_since(before.resolutions)
     return [name for name in after.config.addresses_with(hosts) if after.config.addresses[name].monitors]
 
 
 class HealthChecks:
-    """The checks of one `location`. `changed` are the addresses whose verdicts changed since the last publication.
-
-    `reported` is called after each report. `listeners` receive all reports. `clock_set` is called with the seconds by
-    which the clock has jumped.
-    """
+    """Runs the checks of one `location`, and calls `on_report` whenever reports were added."""
 
     def __init__(
-        self, prober: Prober, location: str, reported: Callable[[], None], at_once: int = MAX_CONCURRENT_CHECKS
+        self,
+        prober: Prober,
+        location: str,
+        on_report: Callable[[], None],
+        max_concurrent_checks: int = MAX_CONCURRENT_CHECKS,
     ) -> None:
         self.health = HealthState()
         self.changed: set[str] = set()
-        self.scheduler = CheckScheduler(prober, location, self._take_own, at_once=at_once)
+        """The names of the addresses whose verdicts have changed since the last publication."""
+        self.scheduler = CheckScheduler(prober, location, self._take_own, at_once=max_concurrent_checks)
         self.listeners: list[Callable[[Collection[News]], None]] = []
-        self._reported = reported
+        """The functions that receive the reports and lookup results that this node passes on."""
+        self._on_report = on_report
         self.location = location
         self._clock_offset = time.time() - time.monotonic()
         self._loaded_reports: tuple[Report, ...] = ()
         self._assigned: _Basis | None = None
-        self.clock_set: Callable[[float], None] = lambda step: None
+        self.on_clock_jump: Callable[[float], None] = lambda step: None
+        """A function that is called with the seconds by which the clock has jumped."""
 
     def load(self, tallies: Tallies, reports: tuple[Report, ...]) -> None:
         """Loads the saved state of an earlier process: its checks, and the reports of other locations."""
@@ -104,15 +113,17 @@ class HealthChecks:
         if not self._is_assigned(basis):
             self._use(basis, _compare(self._assigned, basis, self.location))
 
-    async def follow(self, config: Config, resolutions: Resolutions = NOTHING_RESOLVED) -> None:
-        """Does what `assign` does, but compares many documents in a thread. Only one caller may use it at a time."""
+    async def assign_async(self, config: Config, resolutions: Resolutions = NOTHING_RESOLVED) -> None:
+        """Updates the checks to these documents and resolutions. If many documents have changed, they are compared in a
+        thread. Only one call may run at a time."""
         before = self._assigned
         after = _Basis(config, resolutions)
         if before is None or before.config is config:
             self.assign(config, resolutions)
         else:
             change_count = count_changes(before.config, config)
-            self._use(after, await off_loop(lambda: _compare(before, after, self.location), change_count))
+            tasks = await off_loop(partial(_compare, before, after, self.location), change_count)
+            self._use(after, tasks)
 
     def use_resolutions(self, resolutions: Resolutions) -> None:
         """Updates the checks to other resolutions, with the same documents."""
@@ -135,7 +146,7 @@ class HealthChecks:
         self.changed |= self.health.add_reports(reports, self.now())
         if pass_on:
             self.pass_on(reports)
-        self._reported()
+        self._on_report()
 
     def pass_on(self, news: Collection[News]) -> None:
         """Gives news to all `listeners`."""
@@ -149,11 +160,11 @@ class HealthChecks:
         step = offset - self._clock_offset
         if abs(step) > MIN_CLOCK_STEP:
             self.health.follow_clock(step)
-            self.clock_set(step)
+            self.on_clock_jump(step)
             self._clock_offset = offset
         return now
 
-    def take_changed(self) -> set[str]:
+    def pop_changed_addresses(self) -> set[str]:
         """Returns and clears `changed`."""
         changed = self.changed
         self.changed = set()
@@ -187,8 +198,9 @@ class HealthChecks:
     def _earlier_reports(self, config: Config) -> list[Report]:
         """The loaded reports of other locations, with new expiry times.
 
-        Without these reports, the first location to report after a start would decide alone. A report stays expired if
-        it had expired before the latest check of its task at any location, because its location was already silent.
+        Without these reports, the first location to report after a start would decide alone. So each report gets a new
+        lifetime. The exception is a location that was already silent: if its report expired while other locations still
+        checked the task, the report stays expired.
         """
         loaded = self._loaded_reports
         self._loaded_reports = ()

@@ -148,7 +148,7 @@ class Node:
         """Functions that are called with new reports."""
         self.hosts = HostLookups(resolve, place, destinations, self._hosts_resolved, self._checks.pass_on)
         """The lookups of flattened hosts at all locations, and the resolutions that follow from them."""
-        self._checks.clock_set = self.hosts.follow_clock
+        self._checks.on_clock_jump = self.hosts.follow_clock
 
         self.engine = engine
         """Answers the queries."""

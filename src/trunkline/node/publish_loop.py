@@ -260,7 +260,7 @@ class PublishLoop:
         config = self._documents.config
         if self._is_pending(config):
             await self._wait_for_hosts(config)
-            await self._checks.follow(config, self._hosts.resolutions)
+            await self._checks.assign_async(config, self._hosts.resolutions)
             with self._checks.scheduler.without_new_tasks():
                 if not await self._publish_documents(config):
                     await self._publish_overrides(config)
@@ -280,7 +280,7 @@ class PublishLoop:
             self._publisher.resolutions = resolutions
         has_verdicts = bool(self._checks.changed or self._publisher.held)
         if has_verdicts or is_resolved_anew:
-            changed = self._checks.take_changed()
+            changed = self._checks.pop_changed_addresses()
             await uninterrupted(self._publisher.publish_health(self._checks.health.verdicts, changed))
         if has_verdicts:
             self._state_file.urgent.set()

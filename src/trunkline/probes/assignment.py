@@ -106,7 +106,7 @@ def line_rules(monitor: Monitor, lines: ByLine[frozenset[str]], config: Config) 
     return LineRules(tuple(running_by_line), monitor.failure_rate, lasts(monitor), config.settings.stale_seconds)
 
 
-def changed_checks(before: Config, after: Config) -> Collection[str]:
+def addresses_with_changed_checks(before: Config, after: Config) -> Collection[str]:
     """The names of the addresses whose tasks may differ between two configs, including deleted addresses."""
     if not (before.monitors or after.monitors):
         return ()

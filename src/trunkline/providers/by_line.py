@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from trunkline.providers.conversion import DEFAULT, Conversion, Group, Server, with_endpoint
+from trunkline.providers.conversion import DEFAULT, Conversion, Group, Server, normalize_server
 
 STEERED_TYPES = ("A", "AAAA", "CNAME", "ALIAS")
 """The record types that can depend on the line in trunkline."""
@@ -59,9 +59,9 @@ def _add_steered(
     conversion: Conversion,
     weighted: Mapping[tuple[str, str, str], bool],
 ) -> None:
-    """Adds the addresses and host names of a name; `records` has them by type.
+    """Adds the A, AAAA, ALIAS and CNAME records of `name`; `records` has them by type.
 
-    A line gets its addresses, or else its ALIAS records, or else its CNAMEs.
+    A line gets its A or AAAA records, or else its ALIAS records, or else its CNAMEs.
     """
     if not records:
         return
@@ -73,12 +73,16 @@ def _add_steered(
     cnames = groups.get("CNAME", [])
     has_addresses = "A" in records or "AAAA" in records
     for type in ("A", "AAAA"):
-        if type not in records and has_addresses:  # the lines with addresses must not get the hosts of other lines
-            if aliases or (cnames and name in conversion.zones):
+        if type not in records and has_addresses:
+            # The name has only the other address type. Do not answer this type from ALIAS or CNAME records: the lines
+            # that have their own A or AAAA records would get those answers too.
+            is_apex = name in conversion.zones
+            if aliases or (cnames and is_apex):
                 conversion.decide(name, f"has addresses beside host names: after the import, it has no {type} records")
             continue
         flattened = [group.flattened(type) for group in aliases]
-        merged = _with_hosts(_with_hosts(groups.get(type, []), flattened), cnames)
+        with_aliases = _fill_free_lines(groups.get(type, []), flattened)
+        merged = _fill_free_lines(with_aliases, cnames)
         conversion.steer(name, type, _lowest_ttl(records.get(type) or records["ALIAS"]), merged)
 
 
@@ -88,12 +92,14 @@ def _lowest_ttl(records: Iterable[LineRecord]) -> int | None:
 
 def _add_unsteered(name: str, type: str, records: Sequence[LineRecord], conversion: Conversion) -> None:
     """Adds records of a type that is the same for all clients in trunkline."""
-    on_default_line = [record for record in records if record.line == DEFAULT]
-    if lines := sorted({record.line for record in records if record.line != DEFAULT}):
+    other_lines = sorted({record.line for record in records if record.line != DEFAULT})
+    if other_lines:
         conversion.decide(
-            name, f"has {type} records of its own on {', '.join(lines)}: after the import, all lines get the same"
+            name, f"has {type} records of its own on {', '.join(other_lines)}: after the import, all lines get the same"
         )
-    chosen = on_default_line or [record for record in records if record.line == lines[0]]
+    has_default_line = any(record.line == DEFAULT for record in records)
+    chosen_line = DEFAULT if has_default_line else other_lines[0]
+    chosen = [record for record in records if record.line == chosen_line]
     conversion.record(name, type, chosen[0].ttl, [record.data for record in chosen])
 
 
@@ -124,15 +130,16 @@ def _group(name: str, records: Sequence[LineRecord], conversion: Conversion, is_
         if is_weighted and weight == 0:
             conversion.decide(name, f"{record.data} has the weight 0, which is never answered: left out")
             continue
+        server = Server(record.data, weight if is_weighted else 1)
         try:
-            servers.append(with_endpoint(Server(record.data, weight if is_weighted else 1)))
+            servers.append(normalize_server(server))
         except ValueError as error:
             conversion.decide(name, f"left out on the line {record.line}: {error}")
     return Group(tuple(servers), policy="weight" if is_weighted else "round_robin") if servers else None
 
 
-def _with_hosts(preferred: Sequence[Group], hosts: Sequence[Group]) -> list[Group]:
-    """The preferred groups of a name, and its groups of host names on the remaining lines."""
+def _fill_free_lines(preferred: Sequence[Group], hosts: Sequence[Group]) -> list[Group]:
+    """Returns `preferred`, plus each group of `hosts` limited to the lines that `preferred` does not cover."""
     taken_lines = {line for group in preferred for line in group.lines}
     groups = list(preferred)
     for group in hosts:

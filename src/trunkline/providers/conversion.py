@@ -368,7 +368,7 @@ def full_name(relative: str, zone: str) -> str:
     return normalize_name(zone if relative in ("@", "") else f"{relative}.{zone}")
 
 
-def with_endpoint(server: Server) -> Server:
+def normalize_server(server: Server) -> Server:
     """The server with its endpoint in normalized form; raises ValueError if no server can have that endpoint."""
     return replace(server, endpoint=normalize_endpoint(server.endpoint.rstrip(".")))
 

@@ -10,7 +10,7 @@ from typing import Any
 from trunkline.documents.dns_name import normalize_name
 from trunkline.documents.ip_text import read_network
 from trunkline.lines.catalogue import country_line
-from trunkline.providers.conversion import DEFAULT, Body, Conversion, Group, Server, usable_name, with_endpoint
+from trunkline.providers.conversion import DEFAULT, Body, Conversion, Group, Server, normalize_server, usable_name
 from trunkline.providers.export import ExportFile, Provider, refused
 from trunkline.providers.route53 import CONTINENTS
 
@@ -108,7 +108,7 @@ class _Config:
                 self.conversion.decide(domain, f"{_short(member)} is disabled in the export: left out")
             elif endpoint := self._endpoint(domain, type, member):
                 ratio = int(_setting(settings, "ratio", 1)) if member_mode == "ratio" else 1
-                servers.append(with_endpoint(Server(endpoint, ratio, self._monitors(domain, pool, member))))
+                servers.append(normalize_server(Server(endpoint, ratio, self._monitors(domain, pool, member))))
         if servers:
             lines = self._lines(domain, name) if mode == "topology" else (DEFAULT,)
             policy = "weight" if member_mode in ("round-robin", "ratio") and len(servers) > 1 else "sequence"

@@ -17,8 +17,8 @@ from trunkline.providers.conversion import (
     Group,
     Server,
     full_name,
+    normalize_server,
     usable_name,
-    with_endpoint,
 )
 from trunkline.providers.export import ExportFile, Json, Provider, refused
 from trunkline.providers.route53 import ALIAS_TTL, CONTINENTS
@@ -131,7 +131,7 @@ def _servers(name: str, pool: Json, monitors: tuple[str, ...], conversion: Conve
             conversion.decide(name, f"{value['value']} is set to down in octoDNS: left out")
             continue
         checked = () if status == "up" else monitors
-        yield with_endpoint(Server(str(value["value"]), int(value.get("weight", 1)), checked))
+        yield normalize_server(Server(str(value["value"]), int(value.get("weight", 1)), checked))
 
 
 def _lines(name: str, rule: Json, conversion: Conversion) -> Iterator[str]:

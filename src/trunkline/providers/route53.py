@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from trunkline.documents.dns_name import normalize_name
 from trunkline.lines.catalogue import country_line
-from trunkline.providers.conversion import DEFAULT, Body, Conversion, Group, Server, usable_name, with_endpoint
+from trunkline.providers.conversion import DEFAULT, Body, Conversion, Group, Server, normalize_server, usable_name
 from trunkline.providers.export import ExportFile, Json, Provider, refused, responses
 
 CONTINENTS = {
@@ -165,7 +165,7 @@ class _Zone:
         alias = record_set.get("AliasTarget")
         if not alias:
             monitors = self._monitors(name, record_set)
-            return Group(tuple(with_endpoint(Server(value, monitors=monitors)) for value in _values(record_set)))
+            return Group(tuple(normalize_server(Server(value, monitors=monitors)) for value in _values(record_set)))
         target = _name(alias["DNSName"])
         if (target, type) not in self.sets:
             return Group((self._host(name, type, record_set),))
@@ -185,7 +185,7 @@ class _Zone:
         """The target of an alias that is not in the export, such as a load balancer. Route 53 answers with its IP
         addresses, so it is flattened."""
         alias = record_set["AliasTarget"]
-        server = with_endpoint(Server(_name(alias["DNSName"]), monitors=self._monitors(name, record_set)))
+        server = normalize_server(Server(_name(alias["DNSName"]), monitors=self._monitors(name, record_set)))
         can_fail_over = "SetIdentifier" in record_set and alias.get("EvaluateTargetHealth")
         if can_fail_over and not server.monitors and not self.conversion.monitor:
             cause = f"Route 53 knows the health of {server.endpoint} (EvaluateTargetHealth), and trunkline does not"

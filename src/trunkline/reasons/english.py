@@ -113,7 +113,7 @@ TEMPLATES: Mapping[str, str] = {
     "failover_within": "failures are detected within {seconds} s, caches follow within {ttl} s"
     "[; no failover for {unchecked:address|addresses}]",
     "no_failover": "no failover: no address depends on health checks",
-    # The brake
+    # The brake: a limit on how many answers may change within a time window
     "brake_limit": "answers would change {changing:time|times} within {seconds} s[ ({changed} of them already made)], "
     "and the brake allows {per_cent} % of {count:line|lines} of access domains",
     "held_failing": "held by the brake, checks fail now ({cause})",

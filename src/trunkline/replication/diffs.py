@@ -49,7 +49,7 @@ def _change_as_diff(change: StoredChange) -> StoredChange | DiffChange:
     return DiffChange(change.kind, change.key, diff) if diff else change
 
 
-def applied(write: DiffWrite, texts_before: Texts) -> Write:
+def apply_diffs(write: DiffWrite, texts_before: Texts) -> Write:
     """Turns a write with diffs into a write with whole objects, by applying the diffs to `texts_before`: the texts of
     the objects before the write. Raises DiffMismatch."""
     changes = []
@@ -63,7 +63,7 @@ def applied(write: DiffWrite, texts_before: Texts) -> Write:
     return _verified(write, changes)
 
 
-def reconstructed(write: DiffWrite, later_texts: Texts) -> Write:
+def undo_diffs(write: DiffWrite, later_texts: Texts) -> Write:
     """Turns a write with diffs into a write with whole objects, by undoing the diffs on `later_texts`: the texts of the
     objects after the write. Raises DiffMismatch."""
     changes = []

@@ -22,7 +22,7 @@ from dataclasses import dataclass, replace
 from trunkline.documents.config import Key
 from trunkline.errors import Conflict, Unreachable
 from trunkline.reasons.reason import Reason, reason_of
-from trunkline.replication.diffs import Texts, applied, diffed_keys, texts_after
+from trunkline.replication.diffs import Texts, apply_diffs, diffed_keys, texts_after
 from trunkline.replication.etcd_checkpoints import EtcdCheckpoints
 from trunkline.replication.etcd_client import NO_SPACE, EtcdClient, EtcdRefusal, EtcdWatch
 from trunkline.replication.etcd_offers import EtcdOffers, Offer
@@ -165,7 +165,7 @@ class EtcdLog:
             texts = await self._texts_at(after, diffed_keys(write.changes))
             if texts is None:
                 return Writes((), forgotten=True)
-            write = await asyncio.to_thread(applied, write, texts)
+            write = await asyncio.to_thread(apply_diffs, write, texts)
         return Writes((write,))
 
     async def _texts_at(self, revision: Revision, keys: Sequence[Key]) -> Texts | None:

@@ -7,12 +7,13 @@ from collections import deque
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
+from typing import NamedTuple
 
 from trunkline.control.documents.new_problems import work_for
 from trunkline.documents.config import Key
 from trunkline.errors import Conflict, StoreNotWritable
 from trunkline.reasons.reason import Reason, reason_of
-from trunkline.replication.diffs import DiffMismatch, Texts, applied, diffed_keys, reconstructed, stored_texts
+from trunkline.replication.diffs import DiffMismatch, Texts, apply_diffs, diffed_keys, stored_texts, undo_diffs
 from trunkline.replication.source import Copy, DiffWrite, SentWrite, Source, Writes, digest_of
 from trunkline.runtime.logs import log
 from trunkline.runtime.threads import off_loop
@@ -24,8 +25,21 @@ from trunkline.store.watch import Notifier
 COPY_TIMEOUT = 10.0
 """Seconds that a write waits to appear in the copy, after the source has stored it."""
 
-OWN_DISK = "own_disk_not_writable"
+DISK_NOT_WRITABLE_CODE = "own_disk_not_writable"
 """The code of the reason why the copy cannot be saved."""
+
+
+class _UnsavedWrite(NamedTuple):
+    """A write that is not on disk yet, and the idempotency keys that were used up to this write."""
+
+    writes: KnownWrites
+    """A list of just this write. The store's watches can fetch the write only while this list is referenced."""
+    used_keys: Sequence[UsedToken]
+
+    @property
+    def write(self) -> Write:
+        """The only write in `writes`."""
+        return self.writes[0]
 
 
 class LocalCopy:
@@ -44,10 +58,10 @@ class LocalCopy:
         were replaced. It is cleared when the history is complete."""
         self._progress = Notifier()
         self._copying = asyncio.Lock()
-        self._unsaved: deque[tuple[KnownWrites, Sequence[UsedToken]]] = deque()
+        self._unsaved: deque[_UnsavedWrite] = deque()
         """The writes that were copied while the disk is full, with their idempotency keys. The node uses them from
         memory. Otherwise it would keep answering with servers that operators have removed meanwhile."""
-        self._last_keys: Sequence[UsedToken] = ()
+        self._last_idempotency_keys: Sequence[UsedToken] = ()
         """The idempotency keys of the last batch. An idle source sends the same keys again and again."""
 
     @property
@@ -60,11 +74,13 @@ class LocalCopy:
         self._progress.close()
 
     async def read_position(self) -> None:
-        """Reads `revision` and `digest` from the local store. They may be outdated, because this node writes to that
-        store directly while it is the primary."""
-        if not self._unsaved:
-            for newest in await self._local.history(limit=1):
-                self._advance_to(newest.revision, digest_of(newest))
+        """Refreshes `revision` and `digest` from the local store. This is needed after this node was the primary,
+        because the primary writes to that store directly."""
+        if self._unsaved:
+            return
+        if history := await self._local.history(limit=1):
+            newest = history[0]
+            self._advance_to(newest.revision, digest_of(newest))
 
     async def wait_for(self, revision: Revision) -> None:
         """Waits until the copy has a revision, for at most COPY_TIMEOUT."""
@@ -97,7 +113,7 @@ class LocalCopy:
 
     async def _add_batch(self, source: Source, after: Revision, batch: Writes) -> None:
         """Adds a batch of writes. `after` is the revision that the copy had when the batch was requested."""
-        if batch.forgotten:
+        if batch.forgotten:  # the source no longer has all the writes since `after`
             await self._copy_all(source, after)
         pending_keys = deque(sorted(batch.tokens, key=lambda used: used.revision))
         for write in batch.writes:
@@ -105,17 +121,17 @@ class LocalCopy:
             while pending_keys and pending_keys[0].revision <= write.revision:
                 used_keys.append(pending_keys.popleft())
             await self.add(write, used_keys)
-        if pending_keys and batch.tokens != self._last_keys:
+        if pending_keys and batch.tokens != self._last_idempotency_keys:
             await self._local.add_used_keys(tuple(pending_keys))
-        self._last_keys = batch.tokens
+        self._last_idempotency_keys = batch.tokens
 
     async def _copy_all(self, source: Source, after: Revision) -> None:
         """Copies all documents, because the source no longer has the writes after a revision."""
-        copy = await source.copy()
-        if copy.last is None or copy.last.revision <= after:  # this copy is no newer than ours, so it would not help
+        source_copy = await source.copy()
+        if source_copy.last is None or source_copy.last.revision <= after:  # the source is no newer than the local copy
             raise Conflict(Reason("source_lacks_writes", revision=after))
         log.info(f"{source.name} has no history back to revision {after}: copying the whole configuration")
-        await self.replace(copy)
+        await self.replace(source_copy)
 
     async def add(self, sent: SentWrite, used_keys: Sequence[UsedToken] = ()) -> None:
         """Adds a write, unless the copy has it already. `used_keys` are the idempotency keys that were used up to this
@@ -125,18 +141,19 @@ class LocalCopy:
                 return
             if isinstance(sent, DiffWrite):
                 texts_before = await self._texts(diffed_keys(sent.changes))
-                write = await asyncio.to_thread(applied, sent, texts_before)
+                write = await asyncio.to_thread(apply_diffs, sent, texts_before)
                 digest = sent.digest
             else:
-                write = await off_loop(partial(_with_texts, sent), work_for(sent.changes))
-                digest = await off_loop(partial(digest_of, write), work_for(sent.changes))
-            unsaved = KnownWrites([write])
-            self._unsaved.append((unsaved, used_keys))
+                object_count = work_for(sent.changes)
+                write = await off_loop(partial(_encode_documents, sent), object_count)
+                digest = await off_loop(partial(digest_of, write), object_count)
+            unsaved = _UnsavedWrite(KnownWrites([write]), used_keys)
+            self._unsaved.append(unsaved)
             try:
                 await self._save()
             except StoreNotWritable as failure:
-                self.disk_failure = Reason(OWN_DISK, error=reason_of(failure))
-                self._local.show(unsaved)  # the node uses the write although it is not on disk
+                self.disk_failure = Reason(DISK_NOT_WRITABLE_CODE, error=reason_of(failure))
+                self._local.show(unsaved.writes)  # passes the write to the watches, so the node uses it from memory
             except BaseException:
                 self._unsaved.pop()
                 raise
@@ -145,8 +162,8 @@ class LocalCopy:
     async def _texts(self, keys: Sequence[Key]) -> Texts:
         """The texts of some objects in the copy, including the changes that are only in memory."""
         texts = dict(await stored_texts(self._local, keys))
-        for (write,), _ in self._unsaved:
-            for change in write.changes:
+        for unsaved in self._unsaved:
+            for change in unsaved.write.changes:
                 if change.after is not None:
                     texts[change.kind, change.key] = encode(change.after)
         return texts
@@ -159,9 +176,10 @@ class LocalCopy:
 
     async def _save(self) -> None:
         while self._unsaved:
-            (write,), used_keys = self._unsaved[0]
-            if write.revision > await self._local.catch_up():  # a cancelled task may have saved it already
-                await self._local.copy_write(write, used_keys)
+            unsaved = self._unsaved[0]
+            saved_revision = await self._local.catch_up()
+            if unsaved.write.revision > saved_revision:  # a cancelled task may have saved it already
+                await self._local.copy_write(unsaved.write, unsaved.used_keys)
             self._unsaved.popleft()
         self.disk_failure = None
 
@@ -197,7 +215,10 @@ class LocalCopy:
         texts = {(document.kind, document.key): encode(document.body) for document in contents.documents}
         del contents  # frees its memory
         for sent in earlier_writes:
-            write = await asyncio.to_thread(reconstructed, sent, texts) if isinstance(sent, DiffWrite) else sent
+            if isinstance(sent, DiffWrite):
+                write = await asyncio.to_thread(undo_diffs, sent, texts)
+            else:
+                write = sent
             await self._local.prepend_history([write])
             for change in write.changes:
                 if change.before is not None:
@@ -209,7 +230,7 @@ class LocalCopy:
         self._progress.notify()
 
 
-def _with_texts(write: Write) -> Write:
+def _encode_documents(write: Write) -> Write:
     """Encodes the new documents of a write as JSON texts once, because both the store and the digest need the texts."""
     changes = []
     for change in write.changes:

@@ -18,7 +18,7 @@ from typing import ParamSpec, Protocol, TypeVar
 from trunkline import errors
 from trunkline.control.documents.new_problems import work_for
 from trunkline.reasons.reason import Reason, reason_of
-from trunkline.replication.local_copy import OWN_DISK, LocalCopy
+from trunkline.replication.local_copy import DISK_NOT_WRITABLE_CODE, LocalCopy
 from trunkline.replication.source import Source, WriteRequest
 from trunkline.runtime.deadline import deadline
 from trunkline.runtime.logs import log
@@ -157,7 +157,7 @@ class ReplicatedStore:
             return
         await self.local_copy.save()
         if failure := self._follow_failure:
-            if failure.code != OWN_DISK:
+            if failure.code != DISK_NOT_WRITABLE_CODE:
                 failure = Reason("source_not_followed", name=source.name, error=failure)
             raise errors.StoreNotWritable(failure)
         if refusal := await source.refusal():
@@ -230,7 +230,7 @@ class ReplicatedStore:
         return self._follow_failure or self.local_copy.disk_failure or recent_error
 
     def _not_writable(self, error: Reason) -> errors.StoreNotWritable:
-        if error.code == OWN_DISK:
+        if error.code == DISK_NOT_WRITABLE_CODE:
             return errors.StoreNotWritable(error)
         remedy = Reason("start_or_promote") if self._is_source_unreachable and self.roles else None
         return errors.StoreNotWritable(
@@ -307,7 +307,7 @@ class ReplicatedStore:
             try:
                 await self._follow_once(self.source)
             except errors.StoreNotWritable as error:
-                failure = Reason(OWN_DISK, error=reason_of(error))
+                failure = Reason(DISK_NOT_WRITABLE_CODE, error=reason_of(error))
             except errors.TrunklineError as error:
                 self._is_source_unreachable = isinstance(error, errors.Unreachable)
                 failure = reason_of(error)

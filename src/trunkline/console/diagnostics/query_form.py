@@ -104,7 +104,7 @@ def page_url(path: str, parameters: Mapping[str, str]) -> str:
 async def read_addresses(ctx: PageContext, access_domains: Iterable[str]) -> ConsoleState:
     """A state with the addresses of these access domains, for `names_by_endpoint`. Raises TrunklineError."""
     ids = {DocumentId("access_domain", key) for key in access_domains}
-    return await ctx.call(ctx.feed.reader.documents, ctx.state, ids)
+    return await ctx.call(ctx.feed.reader.get_documents, ctx.state, ids)
 
 
 def names_by_endpoint(state: ConsoleState, name: str = "", type: str = "A") -> Mapping[str, str]:

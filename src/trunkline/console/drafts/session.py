@@ -56,7 +56,7 @@ class DraftSession:
     async def start(self) -> None:
         """Reads the page's document and all documents that it or the draft refers to, now and after each change."""
         await self._updates.follow(self.ctx)
-        await asyncio.gather(*(task.now() for task in self.tasks))
+        await asyncio.gather(*(task.run_once() for task in self.tasks))
 
     def _update_state(self, state: ConsoleState) -> None:
         """Takes a new state of the node, and drops changes from the draft that the node already has."""

@@ -19,8 +19,8 @@ from trunkline.documents.kinds import KINDS
 from trunkline.errors import TrunklineError
 
 
-def _read(field: Field, schema: Schema, typed: str) -> Json:
-    """The value for the text of an input."""
+def _parse_input(field: Field, schema: Schema, typed: str) -> Json:
+    """Converts the text that the user typed to the field's value."""
     if field.entry == "escaped":
         return without_escapes(typed)
     return typed if field.entry == "exact" else schema.read(typed)
@@ -42,7 +42,7 @@ class Controls:
     def show_error(self, error: TrunklineError) -> None:
         """Shows an error beside its fields."""
         self.fields.show_error(error)
-        if self.fields.has_error(*(field.name for field in LAYOUTS[self._kind].others)):
+        if self.fields.has_error(*(field.name for field in LAYOUTS[self._kind].under_more)):
             self._more.props("open")
 
     async def finish(self) -> bool:
@@ -62,17 +62,17 @@ class Controls:
         other_names = [name for name in self._schemas if name not in names_in_layout]
         with self._body:
             self.fields = Fields(self._t)
-            self._draw_fields(layout.head)
+            self._draw_fields(layout.above_table)
             self._members: MemberTable | None = None
             if layout.members:
                 self._members = MemberTable(replace(self._form, changed=self._changed))
                 self.fields.add(layout.members, self._members)
-            self._draw_fields(layout.first)
+            self._draw_fields(layout.below_table)
             self._failover = Text("p", "", "failover quiet").props("role=status")
             with ui.element("details").classes("more") as self._more:
                 Text("summary", self._t("More"))
                 with ui.element("div").classes("form-fields"):
-                    self._draw_fields([*layout.others, *map(self._from_schema, other_names)])
+                    self._draw_fields([*layout.under_more, *map(self._from_schema, other_names)])
         self._show_applicable()
 
     def _from_schema(self, name: str) -> Field:
@@ -90,28 +90,30 @@ class Controls:
         value = self._values.get(field.name, schema.default)
         if schema.type == "boolean":
             return ui.switch(label, value=bool(value), on_change=lambda event: self._set(field.name, bool(event.value)))
-        if field.documents or field.choices or schema.enum:
+        if field.referenced_kind or field.choices or schema.enum:
             return self._draw_choice(field, schema, label, hint, value)
-        has_lines = schema.type in ("array", "object") or field.entry == "lines"
-        draw = self.fields.lines if has_lines else self.fields.text
+        is_multiline = schema.type in ("array", "object") or field.entry == "lines"
+        draw = self.fields.lines if is_multiline else self.fields.text
         shown = input_text(value)
         if field.entry == "escaped":
             shown = with_escapes(shown)
         text = draw(field.name, label, value=shown, hint=hint)
         text.props.set_optional("suffix", self._t(field.unit) if field.unit else None)
-        return text.on_value_change(lambda event: self._set(field.name, _read(field, schema, event.value or "")))
+        return text.on_value_change(lambda event: self._set(field.name, _parse_input(field, schema, event.value or "")))
 
     def _draw_choice(self, field: Field, schema: Schema, label: str, hint: str, value: Json) -> ui.element:
         is_multiple = schema.type == "array"
-        offered = self._related.names(field.documents) if field.documents else schema.enum
+        names_or_enum = self._related.names(field.referenced_kind) if field.referenced_kind else schema.enum
         selected = (value or ()) if is_multiple else (value,)
-        # The options are those of the layout, then the offered values, then selected values that are in neither.
+        # List `field.choices` first, then the document names or enum values, then any selected value that is missing.
         choices = {choice: self._t(text) for choice, text in field.choices.items()}
-        for choice in offered:
+        for choice in names_or_enum:
             choices.setdefault(choice, str(choice))
         for choice in selected:
             choices.setdefault(choice, str(choice or "–"))
-        select = ui.select(choices, value=value, label=label, multiple=is_multiple, with_input=bool(field.documents))
+        select = ui.select(
+            choices, value=value, label=label, multiple=is_multiple, with_input=bool(field.referenced_kind)
+        )
         select.classes("wide").props("use-chips" if is_multiple else "")
         self.fields.add(field.name, select, hint)
         return select.on_value_change(lambda event: self._set(field.name, event.value))
@@ -122,8 +124,10 @@ class Controls:
             self._values.pop(name, None)
         else:
             self._values[name] = value
-        if name == "policy" and not can_stick(self._values) and self._values.pop("sticky", False):
-            self.draw()  # the switch is hidden now, and must be off when it appears again
+        if name == "policy" and not can_stick(self._values):
+            was_sticky = self._values.pop("sticky", False)
+            if was_sticky:
+                self.draw()  # the switch is hidden now, and must be off when it appears again
         if name == "protocol":
             self.draw()
         self._changed()

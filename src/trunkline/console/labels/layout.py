@@ -28,7 +28,7 @@ class Field:
     unit: str = ""
     choices: Mapping[Json, str] = field(default_factory=dict)
     """The label of each value that can be chosen."""
-    documents: str = ""
+    referenced_kind: str = ""
     """If the input offers the names of documents: their kind."""
     applies: Callable[[Values], bool] = lambda values: True
     """The input is shown only while this function returns true for the form's content."""
@@ -43,19 +43,19 @@ class Field:
 class Layout:
     """The parts of a form, from top to bottom."""
 
-    head: Sequence[Field]
+    above_table: Sequence[Field]
     """The inputs above the table of references."""
     members: str
     """The field whose references are shown as a table; empty if the form has no table."""
-    first: Sequence[Field]
+    below_table: Sequence[Field]
     """The inputs directly below the table."""
-    others: Sequence[Field]
+    under_more: Sequence[Field]
     """The inputs under "More"."""
 
     @property
     def fields(self) -> tuple[Field, ...]:
         """All fields except the table of references, from top to bottom."""
-        return *self.head, *self.first, *self.others
+        return *self.above_table, *self.below_table, *self.under_more
 
 
 def _policy_has(property_name: str) -> Callable[[Values], bool]:
@@ -159,7 +159,7 @@ ACCESS_DOMAIN = Layout(
         Field(
             "alert_groups",
             "Contact groups",
-            documents="contact_group",
+            referenced_kind="contact_group",
             applies=_field_is("alert_mode", "instance_config"),
         ),
         Field("alert_events", "Events", choices=EVENTS, applies=_field_is("alert_mode", "instance_config")),
@@ -254,7 +254,7 @@ MONITOR = Layout(
         Field("recovery_count", "Successes in a row until it is up"),
         Field("fail_back_delay", "Delay before it is up again", unit="s"),
         Field("failure_rate", "Locations that must find it down", "0: one is enough", unit="%"),
-        Field("places", "Locations that check it", "none: all", documents="place"),
+        Field("places", "Locations that check it", "none: all", referenced_kind="place"),
         Field("ip_version", "IP version", choices={None: "Any", "IPv4": "IPv4", "IPv6": "IPv6"}),
         Field(
             "status_threshold",

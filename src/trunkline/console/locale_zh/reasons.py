@@ -23,7 +23,7 @@ CERTIFICATE_ERRORS = {
 }
 """The most common messages of OpenSSL about certificates."""
 
-REASONS_OF_NODES = {
+AUTOMATIC_CHANGE_REASONS = {
     "the override expired": "强制状态已到期",
     "planned maintenance starts": "计划内维护开始",
     "failover drill": "故障切换演练",
@@ -36,6 +36,7 @@ REASONS_OF_NODES = {
     "new active members or last available addresses": "当前成员或最后可用地址有变化",
     "scheduled rotation of the cookie secret": "定期更换 Cookie 密钥",
     "previous cookie secret expired": "删除已失效的旧 Cookie 密钥",
+    # The next two keys are earlier wordings of the two above. A stored history may still contain them.
     "the secret of cookies: it served for long": "定期更换 Cookie 密钥",
     "the secret of cookies: no cookie of the one before is good any more": "删除已失效的旧 Cookie 密钥",
     "the lines of locations": "探测点所在的线路有变化",
@@ -66,7 +67,7 @@ REASONS = {
     "with_remedy": "{message}（{remedy}）",
     "steps": "{steps: → }",
     "several": "{reasons:；}",
-    # Who is answered: each a step on the way to an answer (policies, fallback rules)
+    # The steps that lead to an answer: policies and fallback rules
     "line": "{line}线路",
     "no_line_matches": "没有匹配的线路",
     "default_line": "全局默认线路",
@@ -98,7 +99,7 @@ REASONS = {
     "given_records": "指定的记录",
     "servfail": "SERVFAIL",
     "empty_answer": "空应答（NODATA）",
-    # Why others were not chosen, or nothing was
+    # Why a member was not chosen, or why there is no answer
     "other_lines": "可用，但服务于{lines:、}线路，而非{line}线路",
     "no_lines": "可用，但未设置线路，不服务于{line}线路",
     "others_active": "可用，但当前成员是 {names:、}",
@@ -148,7 +149,7 @@ REASONS = {
     "caches_follow": "缓存在 {ttl} 秒内更新",
     "failover_within": "{seconds} 秒内发现故障，此后缓存在 {ttl} 秒内更新[；{unchecked} 个地址没有故障切换]",
     "no_failover": "没有故障切换：没有地址由健康检查决定",
-    # The brake
+    # The brake: a limit on how many answers may change within a time window
     "brake_limit": "应答将在 {seconds} 秒内改变 {changing} 次[（已改变 {changed} 次）]，而切换保护阈值为接入域名 {count} 条线路的 {per_cent}%",
     "held_failing": "因切换保护保持原状态，目前检查失败（{cause}）",
     "held_passing": "因切换保护保持原状态，目前检查正常（{cause}）",
@@ -287,7 +288,7 @@ REASONS = {
     "resolver_failed": "本机的 DNS 解析器未能解析其域名：{error}",
     "reference_silent": "参考地址 {address} 同样无响应",
     "references_silent": "参考地址 {addresses:、} 同样无响应",
-    # How the node itself is
+    # The state of the node
     "answering": "按配置版本 {revision} 应答[，在 {count} 项检查任务完成首轮检查之前沿用先前的健康状态][；配置版本 {rejected} 因内部错误无法使用]",
     "answering_snapshot": "按 {at} 的快照应答",
     "first_round": "正在等待 {count} 项检查任务的首轮检查，例如 {task}",

@@ -97,7 +97,7 @@ class _Timeline:
         """Reads the first entries before the page is sent, and then follows changes. With a search text, the page is
         sent first, because a search can take long."""
         if not self._search.value:
-            await self._refresh.now()
+            await self._refresh.run_once()
         self._ctx.on_update(self._update)
 
     def _update(self, state: ConsoleState) -> None:

@@ -35,7 +35,7 @@ async def build(ctx: PageContext) -> None:
     """Builds the page, on which admins can promote a replica and remove a node that is gone."""
     refresh = RefreshTask(_Nodes(ctx).read)
     ctx.on_update(lambda state: refresh.request())
-    ctx.run_every(UPDATE_INTERVAL, refresh.now)
+    ctx.run_every(UPDATE_INTERVAL, refresh.run_once)
 
 
 class _Nodes:

@@ -109,7 +109,7 @@ class _ZonePage:
     async def start(self) -> None:
         """Marks the records that share their name with an access domain, and follows later changes."""
         await self._access_domain_updates.follow(self._ctx)
-        await self._signing.now()
+        await self._signing.run_once()
         self._ctx.on_update(self._update)
 
     def _possible_access_domains(self) -> Iterable[DocumentId]:

@@ -15,7 +15,7 @@ class RefreshTask:
     """Runs `work` on each call of `request`. All requests that arrive during a run lead to one more run after it.
 
     The work runs in the page that created the task, and is not started after that page is closed. If the work raises a
-    TrunklineError, the page keeps its content: the frame reports that the node does not respond.
+    TrunklineError, the page keeps its content. The layout around the page already shows when the node does not respond.
     """
 
     def __init__(self, work: Callable[[], Awaitable[None]], version: object = None) -> None:
@@ -43,11 +43,11 @@ class RefreshTask:
 
     async def follow(self, ctx: PageContext) -> None:
         """Does the work before the page is sent, and again after each change of the node."""
-        await self.now()
-        ctx.updates.append(self.now)
+        await self.run_once()
+        ctx.after_write.append(self.run_once)
         ctx.on_update(lambda state: self.request())
 
-    async def now(self) -> None:
+    async def run_once(self) -> None:
         """Does the work once, and returns when it is done."""
         try:
             await self._work()
@@ -59,7 +59,7 @@ class RefreshTask:
             while self._requested and not self._client.is_deleted:
                 self._requested = False
                 with self._client:
-                    await self.now()
+                    await self.run_once()
         finally:
             self._running = False
 
@@ -85,7 +85,7 @@ class DocumentUpdates(RefreshTask):
         # The first read bypasses the cache: a cached result can be seconds old, and a draft based on it would conflict.
         if self._shown is None:
             reader.forget_documents(ids)
-        state = await self._ctx.call(reader.documents, self._ctx.state, ids)
+        state = await self._ctx.call(reader.get_documents, self._ctx.state, ids)
         is_outdated = self._shown is not None and state.read_at < self._shown.read_at
         if state is not self._shown and not is_outdated:
             self._shown = state

@@ -185,7 +185,7 @@ def _reason(model: type[Part], error: Any, path: Path) -> Reason:
         if other_model_reason:
             return other_model_reason
         field_names = tuple(_part_at(model, path[:-1]).model_fields)
-        return Reason("unknown_field", remedy=nearest(str(path[-1]), field_names))
+        return Reason("unknown_field", remedy=suggest_similar(str(path[-1]), field_names))
     reason = value_error(error)
     if path and error["input"] in (0, False, ""):
         field = _part_at(model, path[:-1]).model_fields.get(str(path[-1]))
@@ -202,7 +202,7 @@ def _part_at(model: type[Any], path: Path) -> type[Any]:
     return model
 
 
-def nearest(word: str, known: Sequence[str]) -> Reason:
+def suggest_similar(word: str, known: Sequence[str]) -> Reason:
     """A remedy that suggests the most similar of the `known` words. If none is similar, it lists all of them."""
     similar_words = get_close_matches(word, known, n=1)
     return Reason("did_you_mean", name=similar_words[0]) if similar_words else Reason("valid", names=tuple(known))
@@ -222,7 +222,7 @@ def _raw_from_sections(data: Any, locate: Callable[[Path], str]) -> Iterator[Raw
     problems = []
     for section, value in data.items():
         if section not in SECTIONS:
-            reason = Reason("unknown_section", remedy=nearest(str(section), tuple(SECTIONS)))
+            reason = Reason("unknown_section", remedy=suggest_similar(str(section), tuple(SECTIONS)))
             problems.append(Problem(locate((section,)), str(section), reason))
         elif value is not None and not isinstance(value, list):
             reason = Reason("not_a_section", given=short_repr(value))

@@ -62,7 +62,7 @@ class HostWarnings:
         self._without_alias = HostIndex(config, lambda zone: zone.hosts_without_alias)
         self._with_hints = HostIndex(config, lambda zone: zone.hosts_with_hints)
 
-    def of_alias(self, domain: AccessDomain, field: str) -> FieldProblems:
+    def cname_target_warnings(self, domain: AccessDomain, field: str) -> FieldProblems:
         """Warns about MX, NS and SRV records that point to an access domain which can answer with a CNAME. `field` is
         the access domain's field that causes the CNAME."""
         records = self._without_alias.records_for(domain)
@@ -74,7 +74,7 @@ class HostWarnings:
             )
             yield FieldProblem(field, reason)
 
-    def of_hints(self, domain: AccessDomain) -> FieldProblems:
+    def svcb_hint_warnings(self, domain: AccessDomain) -> FieldProblems:
         """Warns about address hints in SVCB and HTTPS records that let clients bypass this access domain. If the name
         has access domains for both A and AAAA, each is warned only about the hints of its own type."""
         for record in self._with_hints.records_for(domain):

@@ -86,7 +86,7 @@ def zone_warnings(zone: Zone, config: Config) -> FieldProblems:
 
 def _records_below_dnames(zone: Zone) -> FieldProblems:
     for name, types in zone.contents.sets.items():
-        if above := above_in(name, zone.contents.dnames):
+        if above := covering_dname(name, zone.contents.dnames):
             first_set = next(iter(types.values()))
             yield FieldProblem(first_set.field, Reason("below_dname", name=to_text(name), above=above))
 
@@ -104,7 +104,7 @@ def _is_steered(config: Config, name: str) -> bool:
     return any(f"{owner}/{type_}" in config.access_domains for owner in owners for type_ in ANSWERS_WITH)
 
 
-def above_in(name: dns.name.Name, dnames: frozenset[dns.name.Name]) -> str | None:
+def covering_dname(name: dns.name.Name, dnames: frozenset[dns.name.Name]) -> str | None:
     """The owner of the DNAME record that answers for `name`: its topmost ancestor in `dnames`. None if it has none."""
     parents = (dns.name.Name(name.labels[depth:]) for depth in range(len(name.labels) - 1, 0, -1))
     return next((to_text(parent) for parent in parents if parent in dnames), None)
