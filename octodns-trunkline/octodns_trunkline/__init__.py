@@ -122,8 +122,8 @@ class TrunklineProvider(BaseProvider):
                 records[key] = {"name": owner, "type": type, "ttl": new.ttl, "data": new.to_rrset().rdatas}
         zone = {**zone, "records": list(records.values())}
         self._request("POST", "/v1/apply", json={"zones": [zone], **documents})
-        for section, key in _unused(changed, stored, documents):
-            quoted_key = quote(key, safe="/")
+        for section, object_key in _unused(changed, stored, documents):
+            quoted_key = quote(object_key, safe="/")
             self._request("DELETE", f"/v1/{section}/{quoted_key}")
 
     def _read_configuration(self) -> Documents:
