@@ -80,7 +80,7 @@ class Inquiry(RefreshTask):
         if not state.error:
             self.request()
 
-    async def now(self) -> None:
+    async def run_once(self) -> None:
         """Queries the node once, and shows or clears the error."""
         try:
             await self._work()
