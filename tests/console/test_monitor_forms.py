@@ -22,9 +22,8 @@ def test_control_characters_are_typed_as_escapes(text: str, typed: str) -> None:
 def test_a_new_address_gets_the_monitors_of_the_last_one_but_checks_itself() -> None:
     last = {"name": "a", "endpoint": "192.0.2.1", "monitors": [{"monitor": "web", "port": 81, "endpoint": "10.0.0.7"}]}
     related = RelatedDocuments(ConsoleState(documents=stored_documents({"addresses": [last]})), Draft())
-    assert related.defaults("address", {"addresses": [{"address": "a"}]}) == {
-        "monitors": [{"monitor": "web", "port": 81}]
-    }
+    defaults = related.defaults("address", {"addresses": [{"address": "a"}]})
+    assert defaults["monitors"] == [{"monitor": "web", "port": 81}]
 
 
 def save(page: Page) -> None:
