@@ -7,6 +7,7 @@ from importlib.resources import files
 
 import pytest
 
+from tests.support import given
 from trunkline.documents.document import Part
 from trunkline.documents.pool import Address
 from trunkline.documents.settings import Settings
@@ -22,6 +23,11 @@ def test_new_field_is_serialized_only_when_it_is_used(zones: tuple[str, ...], ex
     assert body.get("zones") == expected
     assert body["enabled"] is True
     assert "capacity" not in body
+
+
+@pytest.mark.parametrize(("protocol", "is_serialized"), [("https", True), ("grpc", True), ("tcp", False)])
+def test_inherited_field_is_new_only_in_the_classes_that_lacked_it(protocol: str, is_serialized: bool) -> None:
+    assert ("verify" in given.monitor(protocol=protocol).model_dump()) is is_serialized
 
 
 def test_settings_have_the_fields_that_earlier_clients_accept() -> None:

@@ -21,7 +21,9 @@ def omit_new_defaults(model: type[BaseModel]) -> None:
     fields_by_class = _always_serialized()
     old_fields = {name for base in model.__mro__ for name in fields_by_class.get(base.__name__, ())}
     for name, field in model.model_fields.items():
-        if name not in old_fields and not field.is_required():
+        if name in old_fields:
+            field.exclude_if = None  # the field may be inherited from a class in which it is new
+        elif not field.is_required():
             default = field.get_default(call_default_factory=True)
             field.exclude_if = partial(operator.eq, default)
 
