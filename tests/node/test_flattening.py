@@ -8,7 +8,7 @@ import dns.rcode
 import pytest
 
 from tests.support import given
-from tests.support.changes import plan
+from tests.support.changes import apply, plan
 from tests.support.in_process_node import DOWN, MOBILE, TELECOM, UP, NodeHarness, web
 from tests.support.waiting import wait_until
 from trunkline.control import agents, object_status
@@ -147,6 +147,21 @@ async def test_a_host_that_does_not_exist_is_down_and_one_that_never_resolved_is
         assert object_status.address(harness.node, "cdn").because == f"{CDN} does not exist (NXDOMAIN)"
         assert response(harness, "A", name="example.org") == ("NOERROR", set())
         assert f"gets an empty answer, because {CDN} does not exist" in await problem(harness)
+
+
+async def test_an_apply_warns_of_new_hosts_that_give_no_address(tmp_path):
+    harness = NodeHarness(tmp_path)
+    harness.resolver.fail(CDN)
+    harness.resolver.set("typo.example.net", exists=False)
+    harness.resolver.set("works.example.net", NEAR_NODE)
+    addresses = [given.address(name, f"{name}.example.net", flatten=True) for name in ("typo", "works")]
+    async with harness.running():
+        await harness.first_checks()
+        result = await apply(harness.node, [given.zone(APEX, given.records("ns1", "A", ORIGIN), ALIAS), *addresses])
+    assert {warning.place: warning.message for warning in result.warnings} == {
+        "address typo": "the address is down, because typo.example.net does not exist (NXDOMAIN)",
+        "zone example.com": f"the ALIAS record gives clients no address, because {CDN} cannot be resolved: SERVFAIL",
+    }
 
 
 async def test_a_dead_ip_address_is_left_out_and_a_line_without_any_fails_over(tmp_path):

@@ -27,6 +27,10 @@ HOSTS: Mapping[str, str] = {
     "record has one host",
     "file_has_aliases": "this zone file has ALIAS records, so BIND, Knot DNS and NSD cannot load it | give them the "
     "zone by a zone transfer, which has A and AAAA records instead",
+    "address_unresolved": "the address is down, because {cause} | correct the host name or the resolver (--resolver), "
+    "or undo this change",
+    "alias_unresolved": "the ALIAS record gives clients no address, because {cause} | correct the host name or the "
+    "resolver (--resolver), or undo this change",
     # Lookups
     "no_resolver": "no resolver is known: add one to /etc/resolv.conf, or start the process with --resolver",
     "at_resolver": "resolver {resolver}: {cause}",

@@ -15,6 +15,8 @@ HOST_REASONS = {
     "alias_adds_type": "{name} 的别名转换为 ALIAS 记录后也会应答 {type} 查询，这与 Route 53 不同",
     "routed_alias_skipped": "已跳过 {name} 的一条别名：该别名带有路由策略或指向第二个目标，而 ALIAS 记录只能有一个主机",
     "file_has_aliases": "该区域文件含有 ALIAS 记录，BIND、Knot DNS 和 NSD 无法加载 | 请改用区域传送，其中会换成 A 和 AAAA 记录",
+    "address_unresolved": "该地址不可用，因为 {cause} | 请更正主机名或递归解析器（--resolver），或撤销此变更",
+    "alias_unresolved": "该 ALIAS 记录无法返回任何地址，因为 {cause} | 请更正主机名或递归解析器（--resolver），或撤销此变更",
     "no_resolver": "没有可用的递归解析器：请在 /etc/resolv.conf 中添加，或用 --resolver 启动进程",
     "at_resolver": "递归解析器 {resolver}：{cause}",
     "resolver_error": "返回 {rcode}",

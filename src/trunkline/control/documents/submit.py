@@ -21,7 +21,7 @@ from trunkline.control.documents.change import NO_PRECONDITION, Change
 from trunkline.control.documents.differences import document_changes, written_changes
 from trunkline.control.documents.new_problems import check_again, work_for
 from trunkline.control.documents.prepare import PreparedChange, key_of, prepare, with_serials
-from trunkline.control.documents.warnings import find_warnings
+from trunkline.control.documents.warnings import find_warnings, warn_of_unresolved_hosts
 from trunkline.control.roles import Principal, authorise
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
@@ -68,6 +68,9 @@ async def submit(node: Node, change: Change, principal: Principal) -> ApplyResul
         result = replace(result, published=await node.wait_for_revision(result.revision, within=PUBLISH_TIMEOUT))
     if not _is_large(result.documents):  # a large change has got its warnings before the write
         result = await _with_warnings(result, node, node.config)
+    if node.hosts.usage:
+        unresolved = warn_of_unresolved_hosts(node.config, node.hosts.resolutions, result.documents)
+        result = replace(result, warnings=(*result.warnings, *unresolved))
     return result
 
 

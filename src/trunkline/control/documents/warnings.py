@@ -2,12 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from trunkline.documents.config import Config, Key
+from trunkline.documents.host import Host
 from trunkline.documents.line import CustomLine
+from trunkline.documents.pool import Address
 from trunkline.documents.warn import warn
+from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Problem
+from trunkline.health.host_status import why_without_ips
+from trunkline.health.resolution import Resolutions
+from trunkline.lines.catalogue import DEFAULT
 from trunkline.lines.custom_lines import unknown_asns
 from trunkline.lines.table import LineTable
 from trunkline.lines.unmatched import warn_of_unmatched
@@ -35,3 +41,35 @@ def _warn_of_unknown_asns(config: Config, table: LineTable, changed_keys: Iterab
             continue
         if unknown := unknown_asns(table.layers, line):
             yield Problem(f"{kind} {name}", "asns", Reason("asns_unknown", asns=tuple(f"AS{asn}" for asn in unknown)))
+
+
+def warn_of_unresolved_hosts(
+    config: Config, resolutions: Resolutions, changes: Iterable[DocumentChange]
+) -> Iterator[Problem]:
+    """Warns of the hosts in changed addresses and zones that have no IP addresses. Call it after the publication, when
+    new hosts have been looked up."""
+    for change in changes:
+        source = f"{change.kind} {change.key}"
+        if change.kind == Address.kind and change.key in config.flattened:
+            hosts = config.hosts_of(config.flattened[change.key])
+            if cause := _why_unresolved(hosts, resolutions):
+                yield Problem(source, "endpoint", Reason("address_unresolved", cause=cause))
+        elif change.kind == Zone.kind and change.key in config.zones:
+            hosts_by_field: dict[str, list[Host]] = {}
+            for alias in config.zones[change.key].aliases.values():
+                hosts_by_field.setdefault(alias.field, []).append(alias.host)
+            for field, alias_hosts in hosts_by_field.items():
+                if cause := _why_unresolved(alias_hosts, resolutions):
+                    yield Problem(source, field, Reason("alias_unresolved", cause=cause))
+
+
+def _why_unresolved(hosts: Sequence[Host], resolutions: Resolutions) -> Reason | None:
+    """Why a host name has no IP address of any of these types; None if it has one, or is not looked up yet."""
+    if any(resolutions.of(host).ips for host in hosts):
+        return None
+    host = hosts[0]
+    resolution = resolutions.of(host)
+    if resolution.failure:
+        return Reason("host_never_resolved", host=host.name, cause=resolution.failure)
+    result = resolution.on((DEFAULT,))
+    return why_without_ips(host, result) if result else None
