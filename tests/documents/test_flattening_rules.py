@@ -70,6 +70,8 @@ def test_an_ip_address_cannot_be_flattened():
         ),
         ([given.zone("example.com", alias("@", f"{CDN}.", "other.example.net."))], "has 2 ALIAS records"),
         ([given.zone("example.com", alias("@", "192.0.2.1."))], "192.0.2.1 is not a host name"),
+        ([given.zone("example.com", alias("@", "192.0.2.1"))], ": 192.0.2.1 is not a host name"),
+        ([given.zone("example.com", alias("@", f"https://{CDN}/"))], f": https://{CDN}/ is not a host name"),
         ([given.zone("example.com", alias("@", "*.example.net."))], "is not a host name"),
         ([given.zone("example.com", alias("@", "."))], "is not a host name"),
         ([given.zone("example.com", alias("@", "www.example.com"))], "final dot"),
@@ -99,7 +101,6 @@ def test_an_alias_does_not_answer_for_a_name_of_another_hosted_zone():
     [
         ([alias("@", f"{CDN}."), given.records("@", "A", "192.0.2.1")], "its ALIAS record is not used for that type"),
         ([alias("@", CDN)], "shop.cdn.example.net.example.com"),
-        ([alias("@", "192.0.2.1")], "192.0.2.1"),
         ([given.records("shop", "ANAME", "ns1.@")], "ns1.@"),
     ],
 )

@@ -17,6 +17,7 @@ from dns.rdtypes.nsbase import UncompressedNS
 from trunkline.documents.dns_name import to_text
 from trunkline.documents.endpoint import endpoint_type, normalize_endpoint
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
+from trunkline.documents.ip_text import is_address
 from trunkline.reasons.reason import Reason
 
 ALIAS_NUMBER = 65401
@@ -39,13 +40,17 @@ def type_from_text(text: str) -> RdataType:
     return ALIAS if text.upper() == "ANAME" else dns.rdatatype.from_text(text)
 
 
-def alias_problems(name: dns.name.Name, rdatas: Sequence[dns.rdata.Rdata], field: str) -> FieldProblems:
+def alias_problems(
+    zone: dns.name.Name, name: dns.name.Name, rdatas: Sequence[dns.rdata.Rdata], field: str
+) -> FieldProblems:
     """Problems of the ALIAS records at a name: there may be only one, and its target must be a host name."""
     if len(rdatas) > 1:
         yield FieldProblem(field, Reason("several_aliases", name=to_text(name), count=len(rdatas)))
-    target = to_text(rdatas[0].target)  # type: ignore[attr-defined]
-    if not _is_host_name(target):
-        yield FieldProblem(field, Reason("alias_to_no_host", target=target))
+    target: dns.name.Name = rdatas[0].target  # type: ignore[attr-defined]
+    # Without a final dot, the name of the zone is appended even to an IP address or a URL.
+    written = target.relativize(zone).to_text(omit_final_dot=True)
+    if is_address(written) or not _is_host_name(to_text(target)):
+        yield FieldProblem(field, Reason("alias_to_no_host", target=written))
 
 
 def _is_host_name(text: str) -> bool:

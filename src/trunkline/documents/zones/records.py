@@ -426,7 +426,7 @@ def _problems_at(zone: dns.name.Name, name: dns.name.Name, types: Mapping[RdataT
             reason = Reason("several_cnames", name=to_text(name), count=len(cname.rdatas))
             yield FieldProblem(f"{cname.field}.data", reason)
     if alias := types.get(ALIAS):
-        yield from alias_problems(name, alias.rdatas, f"{alias.field}.data")
+        yield from alias_problems(zone, name, alias.rdatas, f"{alias.field}.data")
     if dname := types.get(RdataType.DNAME):
         if name != zone and RdataType.NS in types:
             yield FieldProblem(dname.field, Reason("dname_with_ns", name=to_text(name)))
