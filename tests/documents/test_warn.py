@@ -234,3 +234,11 @@ def test_only_changed_and_dependent_documents_are_checked() -> None:
         for key in (("address", "a"), ("pool", "Q"), ("zone", "example.com"), ("zone", "example.org"), ("line", "no"))
     }
     assert list(warned.values()) == [[x], [y], [x], [y], []]
+
+
+@pytest.mark.parametrize("is_pool_sticky", [False, True])
+def test_a_sticky_access_domain_needs_sticky_pools(is_pool_sticky):
+    pool = given.pool("Web", ["a", "b"], policy="weight", sticky=is_pool_sticky)
+    domain = given.domain(pools=["Web"], policy="weight", sticky=True)
+    warnings = given.warnings(given.zone(), given.addresses("a", "b"), pool, domain)
+    assert any("draws an address at random" in warning for warning in warnings) is not is_pool_sticky

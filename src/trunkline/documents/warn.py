@@ -130,10 +130,19 @@ def _warnings_of_steering(domain: SteeringSettings, config: Config) -> FieldProb
         yield FieldProblem("parent_lines", Reason("parent_lines_ignored", policies=policies_with("by_line")))
     if domain.all_down_records and domain.all_down != "records":
         yield FieldProblem("all_down_records", Reason("all_down_records_ignored", all_down=domain.all_down))
+    if domain.sticky:
+        yield from _warnings_of_random_pools(pools)
     yield from _warnings_of_alerts(domain)
     address_names = (ref.address for pool in pools if pool.enabled for ref in pool.addresses)
     if domain.enabled and not any(config.addresses[name].enabled for name in address_names):
         yield FieldProblem("pools", Reason("no_enabled_pool"))
+
+
+def _warnings_of_random_pools(pools: Iterable[Pool]) -> FieldProblems:
+    """Warns of the pools in a sticky access domain that still draw their addresses at random."""
+    for pool in pools:
+        if find_policy(pool.policy).by_weight and not pool.sticky and len(pool.addresses) > 1:
+            yield FieldProblem("sticky", Reason("pool_not_sticky", name=pool.name))
 
 
 def _warnings_of_alerts(domain: SteeringSettings) -> FieldProblems:

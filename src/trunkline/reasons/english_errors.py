@@ -47,6 +47,8 @@ ERRORS: Mapping[str, str] = {
     "weights_ignored": "{policy} ignores their weights | use the policy {policies: or }, or leave the weights out",
     "sticky_needs_weight": "answers of the policy {policy} cannot be sticky | use the policy {policies: or }, or leave "
     "sticky out",
+    "pool_not_sticky": "clients keep their pool, but the pool {name} draws an address at random for each query | set "
+    "`sticky: true` on that pool too",
     "renaming_moves_clients": "{name} is in a sticky list, where its name decides which client networks get it, so "
     "renaming it moves clients | rename it at a quiet time",
     "sequence_mode_ignored": "{policy} ignores it | use the policy {policies: or }, or leave sequence_mode out",

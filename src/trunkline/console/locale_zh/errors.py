@@ -29,6 +29,7 @@ ERRORS = {
     "lines_ignored": "策略 {policy} 不使用线路 | 请选择策略 {policies: 或 }，或删去线路",
     "weights_ignored": "策略 {policy} 不使用权重 | 请选择策略 {policies: 或 }，或删去权重",
     "sticky_needs_weight": "策略 {policy} 不支持会话保持 | 请选择策略 {policies: 或 }，或删去 sticky",
+    "pool_not_sticky": "客户端会固定在同一地址池，但地址池 {name} 每次查询仍随机选择地址 | 请在该地址池上也设置 `sticky: true`",
     "renaming_moves_clients": "{name} 所在的列表启用了会话保持，其名称决定哪些客户端网段解析到该成员，因此重命名会迁移部分客户端 | 请在业务低峰时重命名",
     "sequence_mode_ignored": "策略 {policy} 不使用此项 | 请选择策略 {policies: 或 }，或删去 sequence_mode",
     "parent_lines_ignored": "接入域名的策略和各地址池的策略都不使用线路 | 请选择策略 {policies: 或 }，或删去 parent_lines",
