@@ -225,7 +225,7 @@ def test_times_within_the_text_are_local_too() -> None:
 def test_a_message_ends_with_severity_local_time_and_link() -> None:
     site = Site()
     site.step("a")
-    place = {"console_url": "https://gtm.example.com", "zone": ZoneInfo("Asia/Shanghai")}
+    place = {"console_url": "https://gtm.example.com", "time_zone": ZoneInfo("Asia/Shanghai")}
     body = message_of_all([replace(alert, **place) for alert in site.step("a b")], ROOMY).body
     assert body.splitlines()[-2:] == ["Critical, 1970-01-01 08:00:03 UTC+08:00", "https://gtm.example.com/addresses/b"]
 

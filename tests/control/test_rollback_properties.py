@@ -44,6 +44,7 @@ class Follower:
         self.written: tuple[Any, ...] = ()
         self.documents = SimpleNamespace(write=self._write, cause_of_delay=lambda: Reason("store_busy"))
         self.table = given.carriers()
+        self.hosts = SimpleNamespace(usage={})
 
     async def _write(self, edits: list[Edit], candidate: Config, **account: Any) -> int:
         self.written = {(edit.kind, edit.key): (edit.body, edit) for edit in edits}, candidate
