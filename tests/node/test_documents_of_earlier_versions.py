@@ -15,6 +15,7 @@ from trunkline.errors import DocumentError
 pytestmark = pytest.mark.anyio
 
 TOO_MANY_POOLS = [
+    given.limits(references_per_address=10),
     given.address("spare", "192.0.2.9"),
     *(given.pool(f"Spare{number}", ["spare"]) for number in range(11)),
 ]
@@ -22,7 +23,7 @@ TOO_MANY_POOLS = [
 
 UNRELATED: list[list[Document]] = [
     [given.zone("example.net")],
-    [given.limits(addresses_per_pool=40)],
+    [given.limits(addresses_per_pool=40, references_per_address=10)],
     [given.address("new", "192.0.2.10"), given.pool("New", ["new"])],
     [given.pool("Spare1", [])],
 ]
