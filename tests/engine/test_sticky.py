@@ -135,7 +135,7 @@ def test_the_subnet_or_else_the_sender_decides_within_its_network(
         assert (data(response), scope(response)) == ([node.query(deciding.format(number))], expected_scope)
 
 
-@pytest.mark.parametrize("all_down", ["all_addresses", "last_good", "servfail", "empty"])
+@pytest.mark.parametrize("all_down", ["all_addresses", "last_good", "servfail", "empty", "as_if_up"])
 def test_the_scope_stays_one_network_whichever_servers_fail(all_down: str) -> None:
     backup = sticky_pool((1, 1), servers=["s2", "s3"])
     node = published(pool("Main", ["s1"]), backup, domain(pools=["Main", "P"], policy="sequence", all_down=all_down))

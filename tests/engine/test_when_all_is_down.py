@@ -21,8 +21,9 @@ TWO = "192.0.2.2"
         ({"all_down": "servfail"}, "SERVFAIL"),
         ({"all_down": "empty"}, "NOERROR"),
         ({"all_down": "last_good"}, TWO),
+        ({"all_down": "as_if_up"}, ONE),
     ],
-    ids=["all addresses", "given addresses", "a given name", "a failure", "no records", "the last good"],
+    ids=["all addresses", "given addresses", "a given name", "a failure", "no records", "the last good", "as if up"],
 )
 def test_when_all_is_down_the_configured_answer_is_given(setting: dict[str, Any], expected: str) -> None:
     published = Published.of(world("sequence", **setting))

@@ -12,12 +12,14 @@ from tests.support.random_configs import Situation, downs, drawn, situations
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.check import check
 from trunkline.documents.config import Config
+from trunkline.health.availability import domain_status, lines_without_pool
 from trunkline.lines.catalogue import chain
 from trunkline.steering.choice import WITHOUT_RECORDS, Choice, Draw
 from trunkline.steering.choose import choose, choose_for_each, configured_lines, is_non_preemptive
 from trunkline.steering.memory import documents_to_store
 
 GIVEN = ("sorry.example.net",)
+ENABLED = {"enabled": True}
 
 CLIENT_LINES = ["default", "mobile", "cn_mobile_beijing", "telecom", "cn_region_shaanxi"]
 client_lines = drawn(lambda chance: chance.choice(CLIENT_LINES))
@@ -73,6 +75,8 @@ def test_only_available_addresses_are_chosen_unless_there_are_none(situation: Si
     for domain, choice in choices(situation, line):
         if choice and choice.rule in ("F2", "F3", "last_good", "given_records", "servfail", "empty"):
             assert not any(availability.pools[ref.pool].available for ref in domain.pools)
+        elif choice and choice.rule == "as_if_up":
+            assert not domain_status(domain.model_copy(update=ENABLED), situation.config, availability.pools).available
         elif choice:
             assert all(availability.pools[pool.name].available for pool in choice.pools)
             assert all(
@@ -87,11 +91,45 @@ def test_when_all_is_down_the_configured_fallback_answers(situation: Situation, 
         if choice is None or any(situation.availability.pools[ref.pool].available for ref in domain.pools):
             continue
         by_rule = {"all_addresses": ("F2", "F3"), "last_good": ("last_good", "F2", "F3")}
+        by_rule["as_if_up"] = ("as_if_up",)
         assert choice.rule in by_rule.get(domain.all_down, ("given_records", "servfail", "empty"))
         assert (choice.rule == "given_records") == (domain.all_down == "records")
         assert choice.rule != "given_records" or choice.endpoints == GIVEN
         remembered = situation.config.last_good.get(domain.key)
         assert choice.rule != "last_good" or (remembered and _names(choice) <= set(remembered.addresses))
+
+
+@settings(max_examples=300)
+@given(situations(), client_lines)
+def test_as_if_up_answers_as_with_healthy_servers_and_changes_no_other_answer(situation: Situation, line: str) -> None:
+    config = situation.config
+    healthy = Situation(config, frozenset()).availability
+    for original, lines in views(situation, line):
+        domain = original.model_copy(update={"all_down": "as_if_up"})
+        choice = choose(domain, lines, config, situation.availability)
+        if choice is None:
+            continue
+        if choice.rule == "as_if_up":
+            usual = choose(domain, lines, config, healthy)
+            assert usual is not None
+            assert (choice.draw, choice.endpoints) == (usual.draw, usual.endpoints)
+        else:
+            assert choice == choose(original, lines, config, situation.availability)
+
+
+@settings(max_examples=300)
+@given(situations(), client_lines)
+def test_as_if_up_keeps_clients_on_their_lines_and_the_status_names_these(situation: Situation, line: str) -> None:
+    config = situation.config
+    available = {name for name, status in situation.availability.pools.items() if status.available}
+    for original, _ in views(situation, line):
+        domain = original.model_copy(update={"all_down": "as_if_up", "policy": "source_nearest"})
+        choice = choose(domain, chain(line), config, situation.availability)
+        if choice is None or choice.served is None:
+            assert choice is None or "no_line_matches" in choice.reason.codes
+            continue
+        assert choice.served in chain(line)
+        assert (choice.rule == "as_if_up") == (choice.line in lines_without_pool(domain, config, available))
 
 
 @given(situations(), client_lines)

@@ -54,7 +54,7 @@ DOMAIN: Options = {
     "enabled": [True, True, True, True, False],
     "ttl": [60, 1],
     "parent_lines": [False, True],
-    "all_down": ["all_addresses", "last_good", "last_good", "records", "servfail", "empty"],
+    "all_down": ["all_addresses", "last_good", "last_good", "records", "servfail", "empty", "as_if_up", "as_if_up"],
     "all_down_records": [["sorry.example.net"]],
     **SEQUENCE,
 }

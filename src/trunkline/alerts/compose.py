@@ -13,7 +13,7 @@ from trunkline.documents.access_domain import SteeringSettings
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, Event, Severity
 from trunkline.documents.line_names import lines_in
-from trunkline.health.availability import Availability
+from trunkline.health.availability import Availability, lines_without_pool
 from trunkline.health.by_line import main_lines
 from trunkline.health.events import (
     MAX_LISTED_NAMES,
@@ -148,7 +148,9 @@ def _addresses(change: StatusChange, config: Config) -> list[str]:
 
 def _impact(change: StatusChange, users: Users, events: Events, situation: Situation) -> Impact:
     """What a change means for the clients of the access domains in `users`."""
+    config = situation.config
     pool_statuses = situation.availability.pools
+    own_pools = set(pools_of(change.subject, config))
     kind, _ = change.subject
     is_problem = change.event in BAD
     differed_by_line = change.before is not None and bool(change.before.lines)
@@ -158,24 +160,34 @@ def _impact(change: StatusChange, users: Users, events: Events, situation: Situa
         return Impact(unconfirmed_lines=_unconfirmed_lines(change, situation))
 
     def lacks_server(settings: SteeringSettings) -> bool:
-        """For a failure: whether these settings have no available pool now. For a recovery: whether they had none until
-        now, that is, all their available pools have just recovered."""
+        """For a failure: whether these settings have no available pool now, for all clients or for those of a line
+        that the subject could serve. For a recovery: whether that was so until now."""
         pool_names = [ref.pool for ref in settings.pools if ref.pool in pool_statuses]
-        available_pools = [name for name in pool_names if pool_statuses[name].anywhere.available]
+        available_now = {name for name in pool_names if pool_statuses[name].anywhere.available}
         if is_problem:
-            return not available_pools
-        pool_events = [events.get(("pool", name)) for name in available_pools]
-        return bool(pool_events) and all(event is Event.ADDR_POOL_AVAILABLE for event in pool_events)
+            return not available_now or _serve_more_lines(own_pools, available_now, settings, config)
+        available_before = {
+            name for name in available_now if events.get(("pool", name)) is not Event.ADDR_POOL_AVAILABLE
+        }
+        if available_now and not available_before:
+            return True
+        return _serve_more_lines(own_pools & available_now, available_before, settings, config)
 
     domains_without_server = sum(
         domain_count for settings, domain_count in users.settings.items() if settings.enabled and lacks_server(settings)
     )
     if not is_problem:
         return Impact(domains_without_server, None, ())
-    addresses = _addresses(change, situation.config)
+    addresses = _addresses(change, config)
     effects = {situation.effects[name] for name in addresses if name in situation.effects}
     common_effect = effects.pop() if len(effects) == 1 else None
     return Impact(domains_without_server, common_effect, _overloads(users, situation))
+
+
+def _serve_more_lines(pools: set[str], other_pools: set[str], settings: SteeringSettings, config: Config) -> bool:
+    """Whether `pools` serve a line whose clients get the fallback while only `other_pools` are available."""
+    lines = lines_without_pool(settings, config, other_pools)
+    return bool(lines) and lines != lines_without_pool(settings, config, other_pools | pools)
 
 
 def _overloads(users: Users, situation: Situation) -> tuple[Reason, ...]:

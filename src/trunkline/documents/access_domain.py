@@ -56,8 +56,9 @@ class SteeringSettings(Part):
         False,
         description="with source_nearest, true: if a line's pools are down, wider lines are tried before default",
     )
-    all_down: Literal["all_addresses", "last_good", "records", "servfail", "empty"] = Field(
-        "all_addresses", description="what is answered when no pool is available"
+    all_down: Literal["all_addresses", "last_good", "records", "servfail", "empty", "as_if_up"] = Field(
+        "all_addresses",
+        description="what is answered when no pool is available; as_if_up also replaces the pools of other lines",
     )
     all_down_records: tuple[Endpoint, ...] = Field(
         (), description="with all_down records: IP addresses of its type, or one domain name"

@@ -7,7 +7,7 @@ With `by_line` in the settings, it can be up for the clients on some lines and d
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cache, cached_property
 
@@ -20,11 +20,16 @@ from trunkline.documents.pool import Address, Pool
 from trunkline.health.address_status import Verdicts, address_status
 from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
 from trunkline.health.status import DISABLED, Health, Status, split_status
+from trunkline.lines.catalogue import DEFAULT, ancestors, canonical
+from trunkline.policies import find_policy
 from trunkline.policies.policy import down_reason
 from trunkline.reasons.reason import Reason, several, steps
 
 NO_ENABLED_ADDRESS = Reason("no_enabled_address")
 ALL_ADDRESSES_AVAILABLE = Reason("all_addresses_available")
+
+MAX_NAMED_LINES = 5
+"""The maximum number of lines that the status of an access domain names."""
 
 
 HEALTHY_POOL = Status(Health.OK, True, ALL_ADDRESSES_AVAILABLE)
@@ -212,10 +217,36 @@ def domain_status(domain: SteeringSettings, config: Config, pools: Mapping[str, 
         return Status(health, False, steps(NO_ENABLED_ADDRESS, Reason("zone_records")))
     if not up:
         return Status(health, False, Reason("fallback_active"))
+    if lines := lines_without_pool(domain, config, up):
+        return Status(Health.EXCEPTIONAL, False, _fallback_for(lines))
     down = tuple(ref.pool for ref in domain.pools if ref.pool not in up)
     reasons = [Reason("some_pools_down", pools=down)] if down else []
     reasons += (Reason("pool_down_for", pool=name, lines=pools[name].down_lines) for name in split_pools)
     return Status(health, True, several(reasons) if reasons else Reason("all_pools_available"))
+
+
+def _fallback_for(lines: Sequence[str]) -> Reason:
+    unnamed = len(lines[MAX_NAMED_LINES:])
+    return Reason("fallback_active_for", lines=tuple(lines[:MAX_NAMED_LINES]), more=unnamed or None)
+
+
+def stays_on_lines(domain: SteeringSettings) -> bool:
+    """Whether a client gets the fallback, and not the pool of another line, if nothing is available on its lines."""
+    return domain.all_down == "as_if_up" and find_policy(domain.policy).by_line
+
+
+def lines_without_pool(domain: SteeringSettings, config: Config, available_pools: Container[str]) -> list[str]:
+    """The lines whose clients get the fallback because the access domain `stays_on_lines`: they have pools, but no
+    pool is available on them, on the permitted wider lines or on `default`."""
+    if not stays_on_lines(domain):
+        return []
+    refs = [ref for ref in domain.pools if ref.pool in config.pools and can_serve(config.pools[ref.pool], config)]
+    used_lines = {canonical(line) for ref in refs for line in ref.lines}
+    served_lines = {canonical(line) for ref in refs if ref.pool in available_pools for line in ref.lines}
+    if DEFAULT in served_lines:
+        return []
+    unserved = sorted(used_lines - served_lines)
+    return [line for line in unserved if not domain.parent_lines or served_lines.isdisjoint(ancestors(line))]
 
 
 class DomainStatuses(Mapping[str, Status]):

@@ -95,7 +95,8 @@ class StatusChange:
 class Impact:
     """What a status change means for clients.
 
-    without_server     how many access domains have no available pool after a failure, or had none before a recovery
+    without_server     how many access domains have no available pool after a failure, or had none before a recovery;
+                       with `all_down: as_if_up`, it is enough that one line has none
     effect             what clients get instead
     overloads          which of the servers that clients get instead are above their capacity
     unconfirmed_lines  the lines for which a failure has ended without a successful check

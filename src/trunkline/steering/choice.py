@@ -21,8 +21,8 @@ RULE_NAMES: Mapping[str, str] = {
 }
 """The names of the rules that have short codes (see docs/steering.md). For every other rule, the code is its name."""
 
-FALLBACK_RULES = ("F2", "F3", "last_good", "given_records", "servfail", "empty")
-"""The rules for when nothing is available."""
+FALLBACK_RULES = ("F2", "F3", "last_good", "given_records", "servfail", "empty", "as_if_up")
+"""The rules for when nothing is available. `as_if_up` can also apply to the clients of single lines."""
 
 FALLBACK_TO_OTHER_LINES = frozenset(("parent_line", "F1", "Q2", "Q3"))
 """The rules that apply when nothing is available on the client's own line, but something is on other lines."""
@@ -101,7 +101,7 @@ class Choice:
 
     - the policy
     - a fallback rule (F1, F2, F3, Q2, Q3; see docs/steering.md), among the pools or the addresses of the only pool
-    - the access domain's setting for the case that nothing is available (last_good, given_records, servfail, empty)
+    - the access domain's setting for the case that nothing is available (see FALLBACK_RULES)
 
     `down` has the unavailable addresses; None if they are not recorded. The choice depends only on these addresses, the
     documents and the client's lines.

@@ -26,14 +26,20 @@ from trunkline.documents.line_names import lines_in
 from trunkline.documents.node_documents import LineOrder, list_name
 from trunkline.documents.pool import Pool
 from trunkline.documents.reference import Share
-from trunkline.health.availability import Availability, can_serve, pool_status
+from trunkline.health.availability import Availability, can_serve, pool_status, stays_on_lines
 from trunkline.health.status import Status
 from trunkline.lines.catalogue import DEFAULT, ancestors, canonical
 from trunkline.policies import find_policy
 from trunkline.policies.policy import Member, Members, Picked, PolicyInput
 from trunkline.reasons.reason import Reason
 from trunkline.steering.choice import FALLBACK_TO_OTHER_LINES, Choice, ChosenAddress, ChosenPool, Down
-from trunkline.steering.fallback import NOTHING_AVAILABLE, fallback_choice, last_good_availability
+from trunkline.steering.fallback import (
+    AS_IF_UP,
+    NOTHING_AVAILABLE,
+    all_up_availabilities,
+    fallback_choice,
+    last_good_availability,
+)
 
 Lines = Sequence[str]
 """The lines of a client, the most specific first."""
@@ -46,6 +52,7 @@ Owner = AccessDomain | Pool
 """The object that contains a list: an access domain lists pools, a pool lists addresses."""
 
 NOTHING_FOR_LINE = Reason("nothing_for_line")
+NOTHING_ON_OWN_LINES = Reason("nothing_on_own_lines")
 
 
 def configured_lines(domain: AccessDomain, config: Config) -> frozenset[str]:
@@ -109,10 +116,14 @@ def choose_for_each(
     if not members:
         return {}
     if not any(availability.pools[member.name].anywhere.available for member in members):
-        return _choose_fallback(domain, members, views, config)
+        return _choose_fallback(domain, members, views, config, availability)
     if not config.settings.by_line and not _statuses_by_line(domain, config, availability):
-        return _choose_available(domain, members, views, config, availability)
-    return _choose_by_line(domain, [*map(tuple, views)], config, availability, earlier or {})
+        choices = _choose_available(domain, members, views, config, availability)
+    else:
+        choices = _choose_by_line(domain, [*map(tuple, views)], config, availability, earlier or {})
+    if stays_on_lines(domain):
+        choices |= _replace_other_lines(domain, choices, config, availability)
+    return choices
 
 
 def seen_by(lines: Lines, domain: AccessDomain, config: Config, availability: Availability) -> Availability:
@@ -328,15 +339,64 @@ def _choose_available(
     return choices
 
 
-def _choose_fallback(domain: AccessDomain, members: Members, views: Iterable[Lines], config: Config) -> Choices:
+def _choose_fallback(
+    domain: AccessDomain, members: Members, views: Iterable[Lines], config: Config, availability: Availability
+) -> Choices:
     """The choices when no pool is available."""
+    if domain.all_down == "as_if_up":
+        choices = _choose_as_if_up(domain, views, config, availability)
+        return _as_fallback(choices, "as_if_up", (NOTHING_AVAILABLE, AS_IF_UP))
     last_available = last_good_availability(domain, config) if domain.all_down == "last_good" else None
     if last_available is None:
         return dict.fromkeys(map(tuple, views), fallback_choice(domain, members, config))
     members = pool_members(domain, config, last_available.pools)
-    first_steps = NOTHING_AVAILABLE, Reason("last_available")
-    choices = _choose_available(domain, members, views, config, last_available, first_steps=first_steps)
-    return {lines: replace(choice, rule="last_good") for lines, choice in choices.items()}
+    choices = _choose_available(domain, members, views, config, last_available)
+    return _as_fallback(choices, "last_good", (NOTHING_AVAILABLE, Reason("last_available")))
+
+
+def _replace_other_lines(domain: AccessDomain, choices: Choices, config: Config, availability: Availability) -> Choices:
+    """For `all_down: as_if_up`: new choices for the clients that got the pool of another line.
+
+    With health by line, such a client first gets a pool of its own lines that is available for other clients, because
+    the locations on its lines may be what is cut off.
+    """
+    views = [view for view, choice in choices.items() if _has_other_line(domain, choice)]
+    if not views:
+        return {}
+    anywhere = availability.anywhere
+    members = pool_members(domain, config, anywhere.pools)
+    replacements = _choose_available(domain, members, views, config, anywhere, first_steps=(NOTHING_FOR_LINE,))
+    views = [view for view in views if _has_other_line(domain, replacements[view])]
+    as_if_up = _choose_as_if_up(domain, views, config, availability)
+    return replacements | _as_fallback(as_if_up, "as_if_up", (NOTHING_ON_OWN_LINES, AS_IF_UP))
+
+
+def _choose_as_if_up(domain: AccessDomain, views: Iterable[Lines], config: Config, real: Availability) -> Choices:
+    """What these clients would get if all servers were up. None of them gets the pool of another line."""
+    choices = Choices()
+    undecided = [*map(tuple, views)]
+    for assumed in all_up_availabilities(domain, config, real):
+        members = pool_members(domain, config, assumed.pools)
+        if any(member.available for member in members):
+            candidates = _choose_available(domain, members, undecided, config, assumed)
+            choices |= {view: choice for view, choice in candidates.items() if not _has_other_line(domain, choice)}
+            undecided = [view for view in undecided if view not in choices]
+        if not undecided:
+            break
+    return choices
+
+
+def _has_other_line(domain: AccessDomain, choice: Choice) -> bool:
+    """Whether the rule Q2 chose the pool. If it only chose among a pool's addresses, the pool has a served line."""
+    return choice.rule == "Q2" and choice.served is None and find_policy(domain.policy).by_line
+
+
+def _as_fallback(choices: Choices, rule: str, first_steps: tuple[Reason, ...]) -> Choices:
+    """Choices from an assumed availability, with the rule and the first steps of the fallback. Clients that shared a
+    choice still share one."""
+    distinct = {id(choice): choice for choice in choices.values()}
+    marked = {key: replace(choice, rule=rule, steps=first_steps + choice.steps) for key, choice in distinct.items()}
+    return {view: marked[id(choice)] for view, choice in choices.items()}
 
 
 def _choose(

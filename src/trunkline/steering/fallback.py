@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator, Mapping
+
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
+from trunkline.documents.pool import Pool
+from trunkline.documents.reference import Judgement
 from trunkline.health.availability import Availability, pool_status
 from trunkline.health.status import Health, Status
 from trunkline.lines.catalogue import DEFAULT
@@ -11,10 +15,15 @@ from trunkline.policies import find_policy
 from trunkline.policies.policy import Member, Members, selected
 from trunkline.reasons.reason import Reason
 from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw
+from trunkline.steering.flatten import flattened_addresses
 
 WAS_UP = Status(Health.OK, True, Reason("available_last"))
 WAS_DOWN = Status(Health.EXCEPTIONAL, False, Reason("down_last"))
 NOTHING_AVAILABLE = Reason("nothing_available")
+
+AS_IF_UP = Reason("as_if_up")
+ASSUMED_UP = Status(Health.OK, True, AS_IF_UP)
+WITHOUT_IPS = Status(Health.EXCEPTIONAL, False, Reason("host_gives_no_ips"))
 
 
 def fallback_choice(domain: AccessDomain, pools: Members, config: Config) -> Choice:
@@ -42,8 +51,37 @@ def last_good_availability(domain: AccessDomain, config: Config) -> Availability
     pools = [config.pools[ref.pool] for ref in domain.pools]
     names = {ref.address for pool in pools for ref in pool.addresses}
     addresses = {name: WAS_UP if name in good else WAS_DOWN for name in names}
-    availability = Availability(addresses, {pool.name: pool_status(pool, config, addresses) for pool in pools})
+    availability = _with_pools(addresses, pools, config)
     return availability if any(status.available for status in availability.pools.values()) else None
+
+
+def all_up_availabilities(domain: AccessDomain, config: Config, real: Availability) -> Iterator[Availability]:
+    """The availabilities for `all_down: as_if_up`. A client is answered from the first that has a pool for it.
+
+    In the first, all health checks succeed. Each further one also ignores one more obstacle: the judgements of the
+    pools, then what operators took out, and then that flattened hosts have no IP addresses. So in the last one, every
+    enabled pool with an enabled address is available.
+    """
+    pools = [config.pools[ref.pool] for ref in domain.pools]
+    names = {ref.address for pool in pools for ref in pool.addresses}
+    all_up = dict.fromkeys(names, ASSUMED_UP)
+    hosts = flattened_addresses(domain, config)
+    without_ips = {name: WITHOUT_IPS for name, host in hosts if not real.resolutions.of(host).ips}
+    taken_out = {
+        name: Status(Health.EXCEPTIONAL, False, real.addresses[name].reason)
+        for name in names
+        if not _may_serve(name, config)
+    }
+    serving = all_up | without_ips | taken_out
+    yield _with_pools(serving, pools, config)
+    lenient_pools = [pool.model_copy(update={"judgement": Judgement.ANY_OK}) for pool in pools]
+    for addresses in (serving, all_up | without_ips, all_up):
+        yield _with_pools(addresses, lenient_pools, config)
+
+
+def _with_pools(addresses: Mapping[str, Status], pools: Iterable[Pool], config: Config) -> Availability:
+    """The availability of these addresses, and of the pools that hold them."""
+    return Availability(addresses, {pool.name: pool_status(pool, config, addresses) for pool in pools})
 
 
 def _all_down_records(domain: AccessDomain) -> Choice:

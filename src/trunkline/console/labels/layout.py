@@ -140,6 +140,7 @@ ACCESS_DOMAIN = Layout(
             choices={
                 "all_addresses": "All addresses, although they are down",
                 "last_good": "The last answer with an address that was up",
+                "as_if_up": "As if all servers were up, never a pool of another line",
                 "records": "Other records",
                 "servfail": "SERVFAIL",
                 "empty": "Empty answer: clients use the other IP version",

@@ -51,8 +51,16 @@ ALL_DOWN = State("down", "cancel", "All down")
 FAILOVER_RULES = ("default_line", "first_available", "parent_line")
 """The rules by which an answer comes from other pools, because the line's own pools are down."""
 
-ALL_DOWN_RULES = ("all_of_default_line", "all_of_first_pool", "last_good", "given_records", "servfail", "empty")
-"""Rules of fallback answers while everything is down."""
+ALL_DOWN_RULES = (
+    "all_of_default_line",
+    "all_of_first_pool",
+    "last_good",
+    "given_records",
+    "servfail",
+    "empty",
+    "as_if_up",
+)
+"""Rules of fallback answers while everything is down for a line."""
 
 SKIPPING_STEPS = ("pool_down", "pools_down", "address_down", "addresses_down")
 """Steps of a choice that skip members which would otherwise be in the answer."""
