@@ -3,36 +3,35 @@
 from __future__ import annotations
 
 import logging
-from collections.abc import Iterator
+from collections.abc import Sequence
+from http import HTTPStatus
 from typing import Any
-from urllib.parse import quote
 
 from octodns.provider import ProviderException
 from octodns.provider.base import BaseProvider
 from octodns.provider.plan import Plan
 from octodns.record import Record, Update
-from octodns.record.rr import Rrset
 from octodns.zone import Zone
-from requests import Session
 
-from octodns_trunkline.steering import Documents, documents_of, dynamic_data, kept_data
+from octodns_trunkline.node import Body, Node, NodeError
+from octodns_trunkline.records import have_same_answers, key_of, read_record
+from octodns_trunkline.steering import (
+    documents_of,
+    has_fields,
+    is_dynamic,
+    key_of_object,
+    meaning_of,
+    stored_definition,
+)
+from octodns_trunkline.write import Write, domains_of_zone, find_zone
 
 __version__ = "0.2.0"
-
-DEFAULT_TTL = 600
-"""Seconds; the default TTL of zones in trunkline."""
-
-REQUEST_TIMEOUT = 300
-"""Seconds for one request: a large zone takes a while."""
-
-SECTIONS = ("access_domains", "pools", "addresses", "monitors", "lines")
-"""The sections with the objects of dynamic records; each refers only to later ones."""
 
 
 class TrunklineProvider(BaseProvider):
     """Keeps zones in trunkline through its HTTP API."""
 
-    SUPPORTS_GEO = False
+    SUPPORTS_GEO = True
     SUPPORTS_DYNAMIC = True
     SUPPORTS_DYNAMIC_SUBNETS = True
     SUPPORTS_POOL_VALUE_STATUS = True
@@ -45,149 +44,141 @@ class TrunklineProvider(BaseProvider):
         ]
     )
 
-    def __init__(self, id: str, url: str, token: str, *args: Any, **kwargs: Any) -> None:
+    def __init__(
+        self, id: str, url: str, token: str, *args: Any, nameservers: str | Sequence[str] = (), **kwargs: Any
+    ) -> None:
         self.log = logging.getLogger(f"TrunklineProvider[{id}]")
         super().__init__(id, *args, **kwargs)
-        self._url = url.rstrip("/")
-        self._http = Session()
-        self._http.headers["Authorization"] = f"Bearer {token}"
-        self._stored: dict[str, Documents] = {}
+        self._node = Node(id, url, token)
+        self._name_servers = [nameservers] if isinstance(nameservers, str) else nameservers
 
     def list_zones(self) -> list[str]:
         """All zones of the node."""
-        return sorted(f"{zone['name']}." for zone in self._read_configuration()["zones"])
+        return sorted(f"{zone['name']}." for zone in self._node.read()["zones"])
 
     def populate(self, zone: Zone, target: bool = False, lenient: bool = False) -> bool:
         """Adds the records of the zone. Returns whether the node has it."""
-        stored = self._read_configuration()
-        stored_zone = _find_zone(stored, zone.name.removesuffix("."))
+        zone_name = zone.name.removesuffix(".")
+        stored = self._node.read()
+        stored_zone = find_zone(stored, zone_name)
         if stored_zone is None:
             return False
-        steered = {(domain["name"], domain["type"]): domain for domain in stored["access_domains"]}
-        record_sets = list(_rrsets(stored_zone))
-        for record_set in record_sets:
+        definitions: dict[tuple[str, str], Body | None] = {}
+        for record_set in stored_zone.get("records", ()):
+            name, type = key_of(record_set, zone_name)
+            if type in self.SUPPORTS:
+                definitions[name, type] = read_record(zone, stored_zone, record_set)
+        dynamic = {(body["name"], body["type"]): stored_definition(body) for body in domains_of_zone(stored, zone_name)}
+        for (name, type), definition in (definitions | dynamic).items():
             # octoDNS refuses an ALIAS below the apex or beside addresses, but it must be able to read and delete one.
-            is_lenient = lenient or record_set._type == "ALIAS"
-            (record,) = Record.from_rrsets(zone, [record_set], lenient=is_lenient, source=self)
-            zone.add_record(self._with_dynamic(record, steered, stored, lenient), lenient=is_lenient)
-        known = {(record_set.name, record_set._type) for record_set in record_sets}
-        for (name, type), domain in steered.items():  # a CNAME has no record beside the access domain
-            is_missing = (f"{name}.", type) not in known and f"{name}.".endswith(f".{zone.name}")
-            data = kept_data(domain, stored) if is_missing else None
-            if data:
-                relative = zone.hostname_from_fqdn(f"{name}.")
-                zone.add_record(Record.new(zone, relative, data, source=self, lenient=lenient), lenient=lenient)
+            # A dynamic record may have been lenient when it was written.
+            is_lenient = lenient or type == "ALIAS" or (name, type) in dynamic
+            relative_name = name.removesuffix(zone_name).removesuffix(".")
+            record = Record.new(zone, relative_name, definition, source=self, lenient=is_lenient)
+            zone.add_record(record, lenient=is_lenient)
         return True
 
-    def _with_dynamic(self, record: Any, steered: dict[Any, Any], stored: Documents, lenient: bool) -> Any:
-        """The dynamic record, if octoDNS has made the access domain of this name."""
-        domain = steered.get((record.fqdn.rstrip("."), record._type))
-        data = kept_data(domain, stored) if domain else None
-        if not data:
-            return record
-        return Record.new(record.zone, record.name, data, source=self, lenient=lenient)
+    def plan(self, desired: Zone, *args: Any, **kwargs: Any) -> Plan | None:
+        """The changes of a zone. The node checks them too, so that a dry run shows what it would refuse."""
+        plan = super().plan(desired, *args, **kwargs)
+        if plan:
+            self._checked_write(plan)
+        return plan
+
+    def _process_desired_zone(self, desired: Zone) -> Zone:
+        """Refuses what trunkline cannot do; with `strict_supports: false`, warns of it."""
+        for record in desired.records:
+            if not is_dynamic(record) or not self._manages(record):
+                continue
+            subject = f"{record.decoded_fqdn} {record._type}"
+            try:
+                losses = meaning_of(record).losses
+            except ValueError as error:
+                self.supports_warn_or_except(f"{subject}: {error}", "it answers its values to all clients")
+                plain_record = record.copy()
+                plain_record.dynamic = plain_record.geo = {}
+                desired.add_record(plain_record, replace=True, lenient=True)
+                continue
+            for loss in losses:
+                if loss.is_minor:
+                    self.log.warning("%s: %s; %s", subject, loss.setting, loss.effect)
+                else:
+                    self.supports_warn_or_except(f"{subject}: {loss.setting}", loss.effect)
+        return super()._process_desired_zone(desired)
+
+    def _manages(self, record: Any) -> bool:
+        is_included = not record.included or self.id in record.included
+        return is_included and not record.ignored and self.id not in record.excluded
+
+    def _include_change(self, change: Any) -> bool:
+        """Leaves out updates that change only the notation. They would be in every plan."""
+        if not isinstance(change, Update) or is_dynamic(change.existing) or is_dynamic(change.new):
+            return True
+        return not have_same_answers(change.existing, change.new)
 
     def _extra_changes(self, existing: Zone, desired: Zone, changes: list[Any]) -> list[Any]:
-        """Changed health checks and lines, which octoDNS does not compare."""
+        """Updates for what octoDNS does not compare: health checks, lines, and the objects on the node."""
         changed = {change.record for change in changes}
-        before = {record: record for record in existing.records if getattr(record, "dynamic", None)}
-        return [
-            Update(before[record], record)
-            for record in desired.records
-            if record in before and record not in changed and dynamic_data(record) != dynamic_data(before[record])
-        ]
+        before = {record: record for record in existing.records - changed if is_dynamic(record)}
+        records = [record for record in desired.records if record in before and self._manages(record)]
+        if not records:
+            return []
+        stored = self._node.read()
+        objects = {(section, key_of_object(section, body)): body for section in stored for body in stored[section]}
+        updates = []
+        for record in records:
+            if outdated := self._outdated_objects(record, objects):
+                self.log.info("%s %s: to be updated: %s", record.decoded_fqdn, record._type, ", ".join(outdated))
+                updates.append(Update(before[record], record))
+        return updates
+
+    def _outdated_objects(self, record: Any, objects: dict[tuple[str, str], Body]) -> list[str]:
+        outdated = []
+        for section, bodies in documents_of(record, knows_status_codes=self._node.knows_status_codes).items():
+            for body in bodies:
+                key = key_of_object(section, body)
+                if not has_fields(objects.get((section, key)), body):
+                    outdated.append(f"{section}/{key}")
+        return outdated
+
+    def _checked_write(self, plan: Plan) -> tuple[Write, list[Body]]:
+        """The write for a plan, and the access domains that must be deleted before it.
+
+        Raises ProviderException with all problems if the node would refuse the write.
+        """
+        write = Write(self._node, plan.desired.name.removesuffix("."), plan.changes, self._name_servers)
+        problems = self._node.problems(write.documents)
+        refusals = [write.describe(problem) for problem in problems if not write.is_solved_by_deletion(problem)]
+        if refusals:
+            heading = f"{self.id}: the node refuses the changes of {plan.desired.decoded_name}"
+            raise ProviderException("\n  ".join([heading, *refusals]))
+        names = {problem.reason["name"] for problem in problems}
+        return write, [domain for domain in write.obsolete_domains if domain["name"] in names]
 
     def _apply(self, plan: Plan) -> None:
         """Makes all changes of the zone in one write, and then deletes what is no longer used."""
-        name = plan.desired.name.rstrip(".")
-        stored = self._read_configuration()
-        zone = _find_zone(stored, name) or {"name": name}
-        records = {_key_of(body, name): body for body in zone.get("records", ())}
-        documents: Documents = {section: [] for section in SECTIONS}
-        changed: list[tuple[str, str]] = []
-        for change in plan.changes:
-            owner = change.record.name or "@"
-            type = change.record._type
-            key = _absolute_name(owner, name), type
-            records.pop(key, None)
-            changed.append((change.record.fqdn.rstrip("."), type))
-            new = change.new
-            if not new:
-                continue
-            is_dynamic = bool(getattr(new, "dynamic", None))
-            if is_dynamic:
-                for section, bodies in documents_of(new).items():
-                    documents[section] += bodies
-            if not (is_dynamic and type == "CNAME"):
-                records[key] = {"name": owner, "type": type, "ttl": new.ttl, "data": new.to_rrset().rdatas}
-        zone = {**zone, "records": list(records.values())}
-        self._request("POST", "/v1/apply", json={"zones": [zone], **documents})
-        for section, object_key in _unused(changed, stored, documents):
-            quoted_key = quote(object_key, safe="/")
-            self._request("DELETE", f"/v1/{section}/{quoted_key}")
+        write, conflicting_domains = self._checked_write(plan)
+        self._make_way(write, conflicting_domains)
+        for warning in self._node.apply(write.documents):
+            self.log.warning("%s", write.describe(warning))
+        for section, key in write.unused_objects():
+            try:
+                self._node.delete(section, key)
+            except NodeError as error:
+                if error.status != HTTPStatus.CONFLICT:
+                    raise
+                self.log.warning("%s; so it is not deleted", error)
 
-    def _read_configuration(self) -> Documents:
-        configuration = self._request("GET", "/v1/documents")
-        return {section: configuration.get(section, []) for section in ("zones", *SECTIONS)}
+    def _make_way(self, write: Write, domains: list[Body]) -> None:
+        """Deletes access domains that cannot stand beside the new records, such as one for A beside a CNAME.
 
-    def _request(self, method: str, path: str, **content: Any) -> Any:
-        parameters = {"why": f"octoDNS {self.id}"} if method != "GET" else {}
-        response = self._http.request(
-            method, f"{self._url}{path}", params=parameters, timeout=REQUEST_TIMEOUT, **content
-        )
-        if not response.ok:
-            raise ProviderException(f"{self._url}{path}: {response.text}")
-        return response.json()
-
-
-def _find_zone(stored: Documents, name: str) -> dict[str, Any] | None:
-    return next((zone for zone in stored["zones"] if zone["name"] == name), None)
-
-
-def _rrsets(zone: dict[str, Any]) -> Iterator[Rrset]:
-    """The record sets of a stored zone, with absolute names."""
-    for record_set in zone.get("records", ()):
-        name = record_set.get("name", "@")
-        type = _type_of(record_set)
-        if name and type in TrunklineProvider.SUPPORTS:
-            ttl = record_set.get("ttl") or zone.get("ttl", DEFAULT_TTL)
-            data = record_set["data"]
-            if type == "ALIAS":
-                data = [_absolute_name(target, zone["name"]) for target in data]
-            yield Rrset(_absolute_name(name, zone["name"]), type, ttl, data)
-
-
-def _type_of(record_set: dict[str, Any]) -> str:
-    """The type as octoDNS calls it. trunkline also reads ANAME as ALIAS."""
-    type = str(record_set["type"]).upper()
-    return "ALIAS" if type == "ANAME" else type
-
-
-def _key_of(record_set: dict[str, Any], zone_name: str) -> tuple[str, str]:
-    """The absolute name and the type of a stored record set."""
-    return _absolute_name(record_set.get("name", "@"), zone_name), _type_of(record_set)
-
-
-def _absolute_name(name: str, zone_name: str) -> str:
-    if name == "@":
-        return f"{zone_name}."
-    return name if name.endswith(".") else f"{name}.{zone_name}."
-
-
-def _unused(changed: list[tuple[str, str]], stored: Documents, written: Documents) -> Iterator[tuple[str, str]]:
-    """The objects of changed records that were not written again, in the order in which they can be deleted."""
-    prefixes = {f"{name} {type}" for name, type in changed}
-    for section in ("access_domains", "pools", "addresses", "monitors"):
-        written_keys = {_key(section, body) for body in written[section]}
-        for body in stored[section]:
-            if section == "access_domains":
-                is_ours = (body["name"], body["type"]) in changed and kept_data(body, stored) is not None
-            else:
-                first_words = body["name"].split(" ")[:2]
-                is_ours = " ".join(first_words) in prefixes
-            if is_ours and _key(section, body) not in written_keys:
-                yield section, _key(section, body)
-
-
-def _key(section: str, body: dict[str, Any]) -> str:
-    return f"{body['name']}/{body['type']}" if section == "access_domains" else str(body["name"])
+        Their names are answered from the zone meanwhile: for A and AAAA with the old values, for CNAME with the new.
+        """
+        cname_domains = [domain for domain in domains if domain["type"] == "CNAME"]
+        for domain in domains:
+            if domain not in cname_domains:
+                self._node.delete("access_domains", key_of_object("access_domains", domain))
+        if cname_domains and not self._node.problems({"zones": [write.zone]}):
+            self._node.apply({"zones": [write.zone]})
+        for domain in cname_domains:
+            self._node.delete("access_domains", key_of_object("access_domains", domain))

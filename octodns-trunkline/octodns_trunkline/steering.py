@@ -1,171 +1,150 @@
 """Converts dynamic records to objects of trunkline, and back.
 
 The access domain keeps the definition of the record in its remark: octoDNS compares pools and rules as they were
-written, which could not be derived from the objects. If an operator has changed these, the definition does not count.
+written, which could not be derived from the objects.
 """
 
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Mapping
+import re
+from collections.abc import Mapping
 from hashlib import sha256
 from typing import Any
 
-from octodns.provider import SupportsException
-from octodns.record import Record
-from octodns.zone import Zone
-
-Body = dict[str, Any]
-Documents = dict[str, list[Body]]
+from octodns_trunkline.dynamic import DynamicRecord, Member, Subnets, convert
+from octodns_trunkline.node import SECTIONS, Body, Documents
 
 MARK = "octoDNS "
-MAX_REMARK = 10_000
+MAX_REMARK_LENGTH = 10_000
+MAX_NAME_LENGTH = 128
+MAX_SHORTENED_LENGTH = 119
+"""The characters that a name keeps if it is too long. A hash follows them."""
 
-TYPES = {"A": "IPv4", "AAAA": "IPv6", "CNAME": "domain"}
-CONTINENTS = {
-    "AF": ["os_africa"],
-    "AN": ["oversea"],
-    "AS": ["os_asia", "internal"],
-    "EU": ["os_euro"],
-    "NA": ["os_namerica"],
-    "OC": ["os_oceanica"],
-    "SA": ["os_samerica"],
-}
+POOL_TYPES = {"A": "IPv4", "AAAA": "IPv6", "CNAME": "domain"}
+
+GENERATED_LINE = re.compile(r"octodns-[0-9a-f]{12}")
 
 
-def dynamic_data(record: Any) -> Body:
+def is_dynamic(record: Any) -> bool:
+    """Whether the answers of a record depend on the client or on health."""
+    return bool(getattr(record, "dynamic", None) or getattr(record, "geo", None))
+
+
+def definition_of(record: Any) -> Body:
     """Everything that defines a dynamic record, as octoDNS reads it."""
     settings = {name: record.octodns[name] for name in ("healthcheck", "trunkline") if name in record.octodns}
-    data = {"type": record._type, **record.data}
-    if settings:
-        data["octodns"] = settings
+    data = {"type": record._type, **record.data, "octodns": settings}
+    if not settings:
+        del data["octodns"]
     plain: Body = json.loads(json.dumps(data, default=str, sort_keys=True))  # values are objects that look like text
     return plain
 
 
-def documents_of(record: Any) -> Documents:
-    """The access domain of a dynamic record with its pools, addresses, monitor and lines."""
-    name = record.fqdn.rstrip(".")
-    type = record._type
-    prefix = f"{name} {type}"
-    remark = MARK + json.dumps(dynamic_data(record), sort_keys=True, separators=(",", ":"))
-    if len(remark) > MAX_REMARK:
-        raise SupportsException(f"{record.fqdn} {type}: its pools and rules are longer than {MAX_REMARK:,} characters")
-    lines: dict[str, Body] = {}
-    chains = _chains(record, lines)
-    pools = []
-    addresses = []
-    for id, pool in record.dynamic.pools.items():
-        members = []
-        for value in pool.data["values"]:
-            address = _address(value, f"{prefix} {id}", monitor=prefix)
-            addresses.append(address)
-            members.append({"address": address["name"], "weight": value["weight"]})
-        pools.append({"name": f"{prefix} {id}", "type": TYPES[type], "policy": "weight", "addresses": members})
-    domain = {"name": name, "type": type, "ttl": record.ttl, "enabled": True, "policy": "source_nearest"}
-    domain["pools"] = [{"pool": f"{prefix} {id}", "lines": pool_lines} for id, pool_lines in _in_order(record, chains)]
-    default_values = getattr(record, "values", None) or [record.value]
-    values = [str(value).rstrip(".") for value in default_values]
-    domain |= {"all_down": "records", "all_down_records": values, "remark": remark}
-    return {
-        "lines": [*lines.values()],
-        "monitors": [_monitor(record, prefix)],
-        "addresses": addresses,
-        "pools": pools,
-        "access_domains": [domain],
-    }
-
-
-def _address(value: Body, pool_name: str, monitor: str) -> Body:
-    endpoint = str(value["value"]).rstrip(".")
-    address: Body = {"name": f"{pool_name} {endpoint}", "endpoint": endpoint}
-    if value["status"] == "obey":
-        address["monitors"] = [{"monitor": monitor}]
-    else:
-        address["mode"] = "manual"
-    if value["status"] == "down":
-        address["manual_status"] = "unavailable"
-    return address
-
-
-def kept_data(domain: Body, stored: Documents) -> Body | None:
-    """The definition of the record that octoDNS has made this access domain from; None if octoDNS has not made it.
-
-    The definition lacks `dynamic` if the objects were changed since.
-    """
+def stored_definition(domain: Body) -> Body | None:
+    """The definition of the record that octoDNS has made this access domain from; None if octoDNS has not made it."""
     remark = domain.get("remark", "")
     if not remark.startswith(MARK + "{"):
         return None
-    data: Body = json.loads(remark.removeprefix(MARK))
-    record = Record.new(Zone(f"{domain['name']}.", []), "", data, lenient=True)
-    by_name = {section: {body["name"]: body for body in bodies} for section, bodies in stored.items()}
-    by_name["access_domains"] = {domain["name"]: domain}
-    for section, bodies in documents_of(record).items():
-        if not all(_is_in(body, by_name[section].get(body["name"], {})) for body in bodies):
-            return {name: value for name, value in data.items() if name != "dynamic"}
-    return data
+    try:
+        definition, _ = json.JSONDecoder().raw_decode(remark.removeprefix(MARK))
+    except ValueError:
+        return None
+    return dict(definition) if definition.get("type") == domain["type"] else None
 
 
-def _is_in(wanted: Any, stored: Any) -> bool:
+def meaning_of(record: Any) -> DynamicRecord:
+    """The pools, lines and monitor of a dynamic record. Raises ValueError if it cannot be converted."""
+    if len(_remark(record)) > MAX_REMARK_LENGTH:
+        raise ValueError(f"its pools and rules are longer than {MAX_REMARK_LENGTH:,} characters")
+    try:
+        return convert(record.fqdn.removesuffix("."), definition_of(record))
+    except KeyError as error:  # only lenient records get this far
+        raise ValueError(f"{error} is missing in it") from None
+
+
+def documents_of(record: Any, *, knows_status_codes: bool) -> Documents:
+    """The access domain of a dynamic record with its pools, addresses, monitor and lines."""
+    name = record.fqdn.removesuffix(".")
+    prefix = f"{name} {record._type}"
+    meaning = meaning_of(record)
+    documents: Documents = {section: [] for section in SECTIONS}
+    monitors = []
+    if meaning.monitor:
+        monitor = {"name": _object_name(prefix), **meaning.monitor}
+        if not knows_status_codes and monitor.pop("status_codes", None):
+            monitor["status_threshold"] = 400
+        documents["monitors"].append(monitor)
+        monitors.append({"monitor": monitor["name"]})
+    for line in meaning.chains:
+        if isinstance(line, Subnets):
+            documents["lines"].append({"name": _code_of(line), "networks": [*line.networks]})
+    references = []
+    for pool_name, lines in _lines_by_pool(meaning).items():
+        pool = meaning.pools[pool_name]
+        members = []
+        for member in pool.members:
+            address = _address(member, f"{prefix} {pool_name}", monitors)
+            documents["addresses"].append(address)
+            members.append({"address": address["name"], "weight": member.weight})
+        body = {"name": _object_name(f"{prefix} {pool_name}"), "type": POOL_TYPES[record._type], "enabled": True}
+        documents["pools"].append(body | {"policy": pool.policy, "addresses": members})
+        references.append({"pool": body["name"], "lines": lines})
+    domain = {"name": name, "type": record._type, "ttl": record.ttl, "enabled": True, "policy": "source_nearest"}
+    documents["access_domains"].append(domain | {"pools": references, "remark": _remark(record)})
+    return documents
+
+
+def key_of_object(section: str, body: Body) -> str:
+    """What identifies an object within its section."""
+    return f"{body['name']}/{body['type']}" if section == "access_domains" else str(body["name"])
+
+
+def is_made_for(object_name: str, name: str, type: str) -> bool:
+    """Whether a pool, an address or a monitor has the name of one that is made for the record."""
+    return f"{object_name} ".startswith(f"{name} {type} "[:MAX_SHORTENED_LENGTH])
+
+
+def has_fields(stored: Any, wanted: Any) -> bool:
     """Whether the stored value has all wanted fields with their values. It may have further fields."""
     if isinstance(wanted, Mapping):
-        return isinstance(stored, Mapping) and all(_is_in(value, stored.get(name)) for name, value in wanted.items())
+        return isinstance(stored, Mapping) and all(has_fields(stored.get(name), wanted[name]) for name in wanted)
     if isinstance(wanted, list):
-        return isinstance(stored, list) and len(wanted) == len(stored) and all(map(_is_in, wanted, stored))
+        return isinstance(stored, list) and len(wanted) == len(stored) and all(map(has_fields, stored, wanted))
     return bool(wanted == stored)
 
 
-def _monitor(record: Any, name: str) -> Body:
-    protocol = record.healthcheck_protocol.lower()
-    if protocol == "icmp":
-        return {"name": name, "protocol": "ping"}
-    if protocol not in ("http", "https", "tcp"):
-        raise SupportsException(f"{record.fqdn}: there is no health check by {protocol}")
-    body: Body = {"name": name, "protocol": protocol, "port": record.healthcheck_port}
-    if protocol != "tcp":
-        body |= {"host": record.healthcheck_host() or record.fqdn.rstrip("."), "path": record.healthcheck_path}
-    return body
+def _remark(record: Any) -> str:
+    return MARK + json.dumps(definition_of(record), sort_keys=True, separators=(",", ":"))
 
 
-def _chains(record: Any, lines: dict[str, Body]) -> dict[str, list[str]]:
-    """The pools of each line: the pool of the first rule for it, and then those that replace it while it is down."""
-    settings = record.octodns.get("trunkline") or {}
-    first_pools = dict(settings.get("lines") or {})
-    for rule in record.dynamic.rules:
-        for line in _lines(record, rule.data, lines):
-            first_pools.setdefault(line, rule.data["pool"])
-    return {line: _with_fallbacks(record, id) for line, id in first_pools.items()}
+def _object_name(text: str) -> str:
+    """The text, or a form of it with a hash if it is too long for a name or has a slash."""
+    if len(text) <= MAX_NAME_LENGTH and "/" not in text:
+        return text
+    return f"{text.replace('/', '-')[:MAX_SHORTENED_LENGTH]} {sha256(text.encode()).hexdigest()[:8]}"
 
 
-def _lines(record: Any, rule: Body, lines: dict[str, Body]) -> Iterator[str]:
-    if subnets := rule.get("subnets"):
-        code = f"octodns-{sha256(' '.join(subnets).encode()).hexdigest()[:12]}"
-        lines[code] = {"name": code, "networks": [*subnets]}
-        yield code
-    for geo in rule.get("geos") or ():
-        continent, _, country = geo.partition("-")
-        if "-" in country:
-            raise SupportsException(f"{record.fqdn}: {geo} is not a line: use a country or a continent")
-        if country:
-            yield "internal" if country == "CN" else f"{CONTINENTS[continent][0]}_{country.lower()}"
-        else:
-            yield from CONTINENTS[continent]
-    if not rule.get("subnets") and not rule.get("geos"):
-        yield "default"
+def _address(member: Member, pool_name: str, monitors: list[Body]) -> Body:
+    address: Body = {"name": _object_name(f"{pool_name} {member.endpoint}"), "endpoint": member.endpoint}
+    if member.status == "obey":
+        return address | {"mode": "auto", "monitors": monitors}
+    return address | {"mode": "manual", "manual_status": "available" if member.status == "up" else "unavailable"}
 
 
-def _in_order(record: Any, chains: Mapping[str, list[str]]) -> Iterator[tuple[str, list[str]]]:
-    """Each pool with all its lines. A pool comes before those that replace it, so the order is right for each line."""
-    depth = {id: len(_with_fallbacks(record, id)) for id in record.dynamic.pools}
-    for id in sorted(depth, key=lambda id: (-depth[id], id)):
-        if lines := sorted(line for line, chain in chains.items() if id in chain):
-            yield id, lines
+def _code_of(line: str | Subnets) -> str:
+    if isinstance(line, str):
+        return line
+    return f"octodns-{sha256(' '.join(line.networks).encode()).hexdigest()[:12]}"
 
 
-def _with_fallbacks(record: Any, id: str | None) -> list[str]:
-    """A pool, its fallback, the fallback of that, and so on."""
-    chain: list[str] = []
-    while id and id not in chain:
-        chain.append(id)
-        id = record.dynamic.pools[id].data["fallback"]
-    return chain
+def _lines_by_pool(meaning: DynamicRecord) -> dict[str, list[str]]:
+    """The lines of each pool. A pool comes before those that replace it, so the order is right for each line."""
+    lines: dict[str, list[str]] = {}
+    fallback_counts = {}
+    for line, chain in meaning.chains.items():
+        for position, pool_name in enumerate(chain):
+            lines.setdefault(pool_name, []).append(_code_of(line))
+            fallback_counts[pool_name] = len(chain) - position
+    in_order = sorted(lines, key=lambda pool_name: (-fallback_counts[pool_name], pool_name))
+    return {pool_name: sorted(lines[pool_name]) for pool_name in in_order}

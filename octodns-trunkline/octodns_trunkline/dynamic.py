@@ -1,0 +1,1 @@
+../../src/trunkline/providers/octodns/dynamic.py

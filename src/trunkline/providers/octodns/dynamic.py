@@ -1,0 +1,206 @@
+"""What a record with `dynamic` or `geo` means, in terms of lines, pools and a monitor.
+
+`trunkline import octodns` and the provider octodns-trunkline both use this file, so that a record means the same in
+both. The provider has a link to it, and runs without trunkline: use only the standard library of Python 3.10 here.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from ipaddress import IPv4Network, IPv6Network, ip_network
+from typing import Any
+
+Data = Mapping[str, Any]
+
+DEFAULT_LINE = "default"
+
+LAST_RESORT = "(values)"
+"""The name of the pool with the record's own `values`."""
+
+CONTINENT_LINES = {
+    "AF": ("os_africa",),
+    "AS": ("os_asia", "internal"),  # the line for Asia does not include mainland China
+    "EU": ("os_euro",),
+    "NA": ("os_namerica",),
+    "OC": ("os_oceanica",),
+    "SA": ("os_samerica",),
+}
+
+_GEO = re.compile(r"(AF|AN|AS|EU|NA|OC|SA)(?:-([A-Z]{2})(-\w\w)?)?")
+_LINE_CODE = re.compile(r"[a-z][a-z0-9_-]*")
+
+
+@dataclass(frozen=True)
+class Member:
+    """A value of a pool. `status` is obey (its health decides), up or down."""
+
+    endpoint: str
+    weight: int = 1
+    status: str = "obey"
+
+
+@dataclass(frozen=True)
+class Pool:
+    """Servers that answer together. `policy` is weight for one of them in an answer, and round_robin for all."""
+
+    members: tuple[Member, ...]
+    policy: str
+
+
+@dataclass(frozen=True)
+class Subnets:
+    """The networks of a rule, which become a custom line."""
+
+    networks: tuple[str, ...]
+
+
+@dataclass(frozen=True)
+class Loss:
+    """A setting that cannot be converted, and what clients get instead. A minor one concerns almost no clients."""
+
+    setting: str
+    effect: str
+    is_minor: bool = False
+
+
+@dataclass
+class DynamicRecord:
+    """The meaning of a record.
+
+    `chains` has the names of the pools of each line, in the order of failover. Each chain ends with LAST_RESORT, which
+    is always available, so that no client gets the pool of another line. `monitor` lacks its name, and is None if the
+    health check cannot be converted. `unreachable` names the places in rules that an earlier rule already matches.
+    """
+
+    pools: dict[str, Pool]
+    chains: dict[str | Subnets, tuple[str, ...]] = field(default_factory=dict)
+    monitor: dict[str, Any] | None = None
+    losses: list[Loss] = field(default_factory=list)
+    unreachable: list[str] = field(default_factory=list)
+
+
+def convert(name: str, data: Data) -> DynamicRecord:
+    """Converts a record as it is written in YAML. Raises ValueError if its pools and rules do not fit together."""
+    values = data["values"] if "values" in data else [data["value"]]
+    members = tuple(Member(_endpoint(value), status="up") for value in values)
+    record = DynamicRecord({LAST_RESORT: Pool(members, "round_robin")})
+    settings = data.get("octodns") or {}
+    dynamic = data.get("dynamic") or _from_geo(data["geo"])
+    policy = "weight" if data.get("dynamic") else "round_robin"
+    for pool_name, pool in dynamic["pools"].items():
+        record.pools[pool_name] = Pool(tuple(map(_member, pool["values"])), policy)
+    first_pools = _first_pools(dynamic["rules"], record)
+    for line, pool_name in ((settings.get("trunkline") or {}).get("lines") or {}).items():
+        if not _LINE_CODE.fullmatch(str(line)):
+            raise ValueError(f"{line!r} under trunkline: lines is not the code of a line, such as telecom")
+        first_pools[line] = pool_name
+    record.chains = {line: _chain(pool_name, dynamic["pools"]) for line, pool_name in first_pools.items()}
+    record.chains.setdefault(DEFAULT_LINE, (LAST_RESORT,))
+    record.monitor = _monitor(name, settings.get("healthcheck") or {}, record.losses)
+    return record
+
+
+def _endpoint(value: object) -> str:
+    return str(value).removesuffix(".").lower()
+
+
+def _member(value: Data) -> Member:
+    return Member(_endpoint(value["value"]), int(value.get("weight", 1)), value.get("status", "obey"))
+
+
+def _from_geo(geo: Data) -> Data:
+    """The older `geo` as pools and rules. The narrowest place counts, and each fails over to the record's values."""
+    pools = {code: {"values": [{"value": value} for value in values]} for code, values in geo.items()}
+    narrowest_first = sorted(geo, key=len, reverse=True)
+    return {"pools": pools, "rules": [{"geos": [code], "pool": code} for code in narrowest_first]}
+
+
+def _first_pools(rules: Sequence[Data], record: DynamicRecord) -> dict[str | Subnets, str]:
+    """The pool of the first rule that matches each line.
+
+    trunkline takes the narrowest line, so a place is left out if an earlier rule has a wider one. Subnets come before
+    geos in both programs.
+    """
+    first_pools: dict[str | Subnets, str] = {}
+    earlier_networks: list[IPv4Network | IPv6Network] = []
+    earlier_geos: list[str] = []
+    for number, rule in enumerate(rules, 1):
+        if DEFAULT_LINE in first_pools:
+            record.unreachable.append(f"rule {number}")
+            continue
+        networks = [ip_network(subnet) for subnet in rule.get("subnets") or ()]
+        hidden = [network for network in networks if _is_within(network, earlier_networks)]
+        record.unreachable += [f"{network} in rule {number}" for network in hidden]
+        earlier_networks += networks
+        if reachable := {str(network) for network in networks if network not in hidden}:
+            first_pools[Subnets(tuple(sorted(reachable)))] = rule["pool"]
+        geos = rule.get("geos") or ()
+        for geo in geos:
+            if geo.startswith(tuple(earlier_geos)):
+                record.unreachable.append(f"{geo} in rule {number}")
+                continue
+            for line in _lines_of(geo, record.losses):
+                first_pools.setdefault(line, rule["pool"])
+        earlier_geos += filter(_GEO.fullmatch, geos)
+        if not networks and not geos:
+            first_pools[DEFAULT_LINE] = rule["pool"]
+    return first_pools
+
+
+def _is_within(network: Any, others: Sequence[IPv4Network | IPv6Network]) -> bool:
+    return any(network.version == other.version and network.subnet_of(other) for other in others)
+
+
+def _lines_of(geo: str, losses: list[Loss]) -> tuple[str, ...]:
+    """The lines of a continent or a country. Any other place has none, and is added to `losses`."""
+    match = _GEO.fullmatch(geo)
+    if not match:
+        losses.append(Loss(f"{geo} is not a continent or a country", "the rule does not apply to it"))
+        return ()
+    continent, country, subdivision = match.groups()
+    if continent == "AN" or country == "GS":
+        losses.append(Loss(f"{geo} (Antarctic) has no line", "its clients get the answer for all others", True))
+        return ()
+    if subdivision:
+        effect = f"its clients get the answer for {continent}-{country}"
+        losses.append(Loss(f"{geo} is a state or province, which has no line", effect))
+        return ()
+    if not country:
+        return CONTINENT_LINES[continent]
+    return ("internal",) if country == "CN" else (f"{CONTINENT_LINES[continent][0]}_{country.lower()}",)
+
+
+def _chain(first_pool: str, pools: Data) -> tuple[str, ...]:
+    """A pool, its fallback, the fallback of that and so on, and then the record's values."""
+    chain: list[str] = []
+    pool_name = first_pool
+    while pool_name:
+        if pool_name in chain:
+            raise ValueError(f"the fallbacks of the pool {pool_name} lead back to it")
+        if pool_name not in pools:
+            raise ValueError(f"the pool {pool_name} is not defined")
+        chain.append(pool_name)
+        fallback = pools[pool_name].get("fallback")
+        pool_name = "" if fallback == "default" else fallback  # octoDNS's word for the record's values
+    return (*chain, LAST_RESORT)
+
+
+def _monitor(name: str, healthcheck: Data, losses: list[Loss]) -> dict[str, Any] | None:
+    """The health check, with the defaults of octoDNS: status 200 for https://NAME/_dns."""
+    protocol = str(healthcheck.get("protocol", "HTTPS")).lower()
+    if protocol == "icmp":
+        return {"protocol": "ping"}
+    if protocol not in ("http", "https", "tcp"):
+        setting = f"a health check by {protocol.upper()} does not say what to send and to expect"
+        losses.append(Loss(setting, "its servers are not checked"))
+        return None
+    monitor: dict[str, Any] = {"protocol": protocol, "port": int(healthcheck.get("port", 443))}
+    if protocol == "tcp":
+        return monitor
+    host = healthcheck.get("host", name)
+    if host and not host.startswith("*."):  # without a host, the server's own address or name is sent
+        monitor["host"] = _endpoint(host)
+    path = str(healthcheck.get("path", "/_dns"))
+    return monitor | {"path": "/" + path.removeprefix("/"), "status_codes": [200]}
