@@ -3,6 +3,7 @@
 from pathlib import Path
 
 import pytest
+import yaml
 from typer.testing import CliRunner
 
 from trunkline.__main__ import command_line
@@ -43,7 +44,6 @@ def test_an_export_becomes_the_expected_configuration(case):
         ("alidns", ["alidns-records-1.json"], "2 of 22 records are missing"),
         ("alidns", ["dnspod-records.json"], "not a response of DescribeDomainRecords"),
         ("dnspod", ["dnspod-records.json"], "name it: --zone example.com"),
-        ("f5", ["bigip_gtm.conf"], "name the zone, such as --zone example.com"),
         ("octodns", ["alidns-records-1.json"], "not an octoDNS zone"),
         ("route53", ["bigip_gtm.conf"], "not JSON"),
     ],
@@ -57,8 +57,10 @@ def test_incomplete_and_other_files_are_refused(source, arguments, message):
 
 def test_servers_get_a_monitor_where_the_provider_has_none():
     result = run("dnspod", "dnspod-records.json", "--zone", "example.com", "--monitor", "https:8443")
-    assert "{name: https 8443, protocol: https, port: 8443}" in result.stdout
-    assert "monitors: [https 8443]" in result.stdout
+    sections = yaml.safe_load(result.stdout)
+    (monitor,) = sections["monitors"]
+    assert (monitor["protocol"], monitor["port"]) == ("https", 8443)
+    assert all(address["monitors"] == [monitor["name"]] for address in sections["addresses"])
 
 
 @pytest.mark.parametrize(

@@ -1,8 +1,19 @@
-"""Converts what other DNS providers export to a configuration. Each format is one file here with a PROVIDER.
+"""Converts what other DNS providers export to a configuration. Each format is a module here with a PROVIDER.
 
-export        the files of an export
-conversion    collects names, servers and decisions, and writes the objects
-by_line       records that belong to a line, which several providers have
+A provider's reader uses these modules:
+
+export          the files of an export
+settings        reads their settings, and remembers which were read
+answers         servers, checks and groups: what a name answers
+places          lines for the provider's places, in the provider's order
+by_line         records that belong to a line, which several providers have
+conversion      collects all that, and the `listing` of what differs
+
+These make the configuration from it:
+
+zones           decides what becomes a record, and writes the zones
+access_domains  writes access domains with their pools, addresses and monitors; `naming` names them
+result          leaves out what a node would refuse, and sums up
 """
 
 from __future__ import annotations

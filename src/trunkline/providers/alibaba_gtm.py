@@ -8,8 +8,10 @@ from typing import Any, NamedTuple
 
 from trunkline.documents.dns_name import normalize_name
 from trunkline.lines.catalogue import canonical
-from trunkline.providers.conversion import Body, Conversion, usable_name
+from trunkline.providers.answers import Body
+from trunkline.providers.conversion import Conversion
 from trunkline.providers.export import ExportFile, Json, require_all
+from trunkline.providers.naming import usable_name
 
 
 class _List(NamedTuple):
@@ -68,7 +70,7 @@ class Responses:
         for instance in self._objects["InstanceConfigs"].values():
             domain = _access_domain(instance, names["AddressPools"])
             conversion.zones.add(normalize_name(str(instance["ScheduleZoneName"])))
-            conversion.documents["access_domains"][f"{domain['name']}/{domain['type']}"] = domain
+            conversion.add_object("access_domains", domain)
 
     def _keep(self, list_name: str, entry: Json) -> None:
         """Keeps an object, and the objects inside it."""
@@ -103,7 +105,7 @@ def _entries(response: Json, list_name: str) -> Sequence[Any]:
 
 
 def _add(conversion: Conversion, section: str, body: Body) -> None:
-    conversion.documents[section][body["name"]] = body
+    conversion.add_object(section, body)
 
 
 def _filled_fields(entry: Json, **field_names: str) -> Body:
@@ -139,7 +141,7 @@ def _address(address: Json, names: Mapping[str, _Names], conversion: Conversion)
     if missing := [task for task in tasks if task["TemplateId"] not in templates]:
         template = missing[0].get("TemplateName") or missing[0]["TemplateId"]
         remedy = "export it with ListCloudGtmMonitorTemplates"
-        conversion.decide(body["name"], f"its health check {template} is not in the export: {remedy}")
+        conversion.note(body["name"], f"its health check {template} is not in the export: {remedy}")
     if known_tasks := [task for task in tasks if task not in missing]:
         body["monitors"] = [
             {"monitor": templates[task["TemplateId"]], **_filled_fields(task, port="Port")} for task in known_tasks

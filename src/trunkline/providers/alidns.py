@@ -7,10 +7,10 @@ from collections.abc import Iterable, Iterator, Sequence
 from ipaddress import ip_address, summarize_address_range
 
 from trunkline.documents.dns_name import normalize_name
-from trunkline.lines.catalogue import canonical, published_codes
+from trunkline.lines.catalogue import DEFAULT, canonical, published_codes
 from trunkline.providers import alibaba_gtm
 from trunkline.providers.by_line import LineRecord, absolute_data, add_line_records
-from trunkline.providers.conversion import DEFAULT, Conversion, full_name
+from trunkline.providers.conversion import Conversion, full_name
 from trunkline.providers.export import ExportFile, Json, Provider, refused, require_all, responses
 
 FORWARDS = ("REDIRECT_URL", "FORWARD_URL")
@@ -62,7 +62,7 @@ def _add_custom_line(response: Json, conversion: Conversion) -> str:
         for segment in response["IpSegmentList"]
         for network in summarize_address_range(ip_address(segment["StartIp"]), ip_address(segment["EndIp"]))
     ]
-    conversion.documents["lines"][code] = {"name": code, "title": response.get("Name", ""), "networks": networks}
+    conversion.lines[code] = {"name": code, "title": response.get("Name", ""), "networks": networks}
     return code
 
 
@@ -77,11 +77,11 @@ def _line_records(
         exported_line = str(record.get("Line") or DEFAULT)
         line = custom_lines.get(exported_line, canonical(exported_line))
         if str(record.get("Status", "ENABLE")).upper() != "ENABLE":
-            conversion.decide(name, f"{type} {data} is switched off at the provider: left out")
+            conversion.note(name, f"{type} {data} is switched off at the provider: left out")
         elif type in FORWARDS:
-            conversion.decide(name, f"is forwarded to {data}, which has no equivalent: a web server has to redirect")
+            conversion.note(name, f"is forwarded to {data}, which has no equivalent: a web server has to redirect")
         elif line not in published_codes() and line not in custom_lines.values():
-            conversion.decide(name, f"{type} {data} is on the unknown line {line}: export it with DescribeCustomLine")
+            conversion.note(name, f"{type} {data} is on the unknown line {line}: export it with DescribeCustomLine")
         else:
             data = absolute_data(type, data, record.get("Priority"))
             yield LineRecord(name, type, data, line, record.get("TTL"), record.get("Weight"))

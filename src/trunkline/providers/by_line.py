@@ -6,7 +6,9 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from trunkline.providers.conversion import DEFAULT, Conversion, Group, Server, normalize_server
+from trunkline.lines.catalogue import DEFAULT
+from trunkline.providers.answers import Group, Server, Steering, normalize_server
+from trunkline.providers.conversion import Conversion
 
 STEERED_TYPES = ("A", "AAAA", "CNAME", "ALIAS")
 """The record types that can depend on the line in trunkline."""
@@ -67,7 +69,7 @@ def _add_steered(
         return
     groups = {type: _groups(name, record_set, conversion, weighted) for type, record_set in records.items()}
     if records.keys() == {"CNAME"}:
-        conversion.steer(name, "CNAME", _lowest_ttl(records["CNAME"]), groups["CNAME"])
+        conversion.steer(name, "CNAME", _lowest_ttl(records["CNAME"]), Steering(groups["CNAME"]))
         return
     aliases = groups.get("ALIAS", [])
     cnames = groups.get("CNAME", [])
@@ -78,12 +80,12 @@ def _add_steered(
             # that have their own A or AAAA records would get those answers too.
             is_apex = name in conversion.zones
             if aliases or (cnames and is_apex):
-                conversion.decide(name, f"has addresses beside host names: after the import, it has no {type} records")
+                conversion.note(name, f"has addresses beside host names: after the import, it has no {type} records")
             continue
         flattened = [group.flattened(type) for group in aliases]
         with_aliases = _fill_free_lines(groups.get(type, []), flattened)
         merged = _fill_free_lines(with_aliases, cnames)
-        conversion.steer(name, type, _lowest_ttl(records.get(type) or records["ALIAS"]), merged)
+        conversion.steer(name, type, _lowest_ttl(records.get(type) or records["ALIAS"]), Steering(merged))
 
 
 def _lowest_ttl(records: Iterable[LineRecord]) -> int | None:
@@ -94,7 +96,7 @@ def _add_unsteered(name: str, type: str, records: Sequence[LineRecord], conversi
     """Adds records of a type that is the same for all clients in trunkline."""
     other_lines = sorted({record.line for record in records if record.line != DEFAULT})
     if other_lines:
-        conversion.decide(
+        conversion.note(
             name, f"has {type} records of its own on {', '.join(other_lines)}: after the import, all lines get the same"
         )
     has_default_line = any(record.line == DEFAULT for record in records)
@@ -128,13 +130,13 @@ def _group(name: str, records: Sequence[LineRecord], conversion: Conversion, is_
     servers = []
     for record, weight in zip(records, weights, strict=True):
         if is_weighted and weight == 0:
-            conversion.decide(name, f"{record.data} has the weight 0, which is never answered: left out")
+            conversion.note(name, f"{record.data} has the weight 0, which is never answered: left out")
             continue
         server = Server(record.data, weight if is_weighted else 1)
         try:
             servers.append(normalize_server(server))
         except ValueError as error:
-            conversion.decide(name, f"left out on the line {record.line}: {error}")
+            conversion.note(name, f"left out on the line {record.line}: {error}")
     return Group(tuple(servers), policy="weight" if is_weighted else "round_robin") if servers else None
 
 

@@ -7,9 +7,9 @@ from collections.abc import Iterable, Iterator, Sequence
 from functools import cache
 
 from trunkline.documents.line_names import code_of_line
-from trunkline.lines.catalogue import catalogue, published_codes
+from trunkline.lines.catalogue import DEFAULT, catalogue, published_codes
 from trunkline.providers.by_line import LineRecord, absolute_data, add_line_records
-from trunkline.providers.conversion import DEFAULT, Conversion, full_name
+from trunkline.providers.conversion import Conversion, full_name
 from trunkline.providers.export import ExportFile, Json, Provider, refused, require_all, responses
 
 FORWARDS = ("显性URL", "隐性URL")
@@ -55,14 +55,12 @@ def _line_records(records: Iterable[Json], zone: str, conversion: Conversion) ->
         line_name = str(record.get("Line") or DEFAULT)
         line = line_of(line_name)
         if str(record.get("Status", "ENABLE")).upper() != "ENABLE":
-            conversion.decide(name, f"{type} {data} is switched off at the provider: left out")
+            conversion.note(name, f"{type} {data} is switched off at the provider: left out")
         elif type in FORWARDS:
-            conversion.decide(name, f"is forwarded to {data}, which has no equivalent: a web server has to redirect")
+            conversion.note(name, f"is forwarded to {data}, which has no equivalent: a web server has to redirect")
         elif line not in published_codes():
             remedy = "define it by its networks, see docs/lines.md"
-            conversion.decide(
-                name, f"{type} {data} is on the line {line_name}, which trunkline does not know: {remedy}"
-            )
+            conversion.note(name, f"{type} {data} is on the line {line_name}, which trunkline does not know: {remedy}")
         else:
             data = absolute_data(type, data, record.get("MX"))
             yield LineRecord(name, type, data, line, record.get("TTL"), record.get("Weight"))

@@ -5,11 +5,14 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+from functools import cached_property
 from typing import Any
 
+from trunkline.documents.reading.decode import decode_text, is_packed
 from trunkline.errors import DocumentError, Problem
 from trunkline.providers.conversion import Conversion
+from trunkline.providers.settings import NoEffect
 from trunkline.reasons.reason import text
 
 Json = Mapping[str, Any]
@@ -18,12 +21,19 @@ _SEPARATOR = re.compile(r"[ \r\n\t,]*")
 """What may separate two JSON values in a file."""
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class ExportFile:
-    """A file as text. `name` is for messages, and some formats have the name of the zone in it."""
+    """A file of an export. `name` is for messages, and some formats have the name of the zone in it."""
 
     name: str
-    text: str
+    data: bytes
+
+    @cached_property
+    def text(self) -> str:
+        """The content as text, in whatever encoding it was saved. An archive is refused."""
+        if is_packed(self.data):
+            raise refused(self, "it is an archive or a workbook", "unpack it, or export it as text")
+        return decode_text(self.data)
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,13 +41,14 @@ class Provider:
     """A provider's export format. `name` is used on the command line, and `export` says how to get the files.
 
     `read` adds everything in the files to the conversion. It raises DocumentError for files that are damaged,
-    incomplete or of another kind.
+    incomplete or of another kind. Settings that it does not read are listed, unless they are in `no_effect`.
     """
 
     name: str
     title: str
     export: str
     read: Callable[[Sequence[ExportFile], Conversion], None]
+    no_effect: NoEffect = field(default_factory=dict)
 
 
 def responses(files: Sequence[ExportFile]) -> Iterator[tuple[ExportFile, Json]]:
@@ -47,7 +58,8 @@ def responses(files: Sequence[ExportFile]) -> Iterator[tuple[ExportFile, Json]]:
         if not objects:
             raise refused(file, "it is empty")
         for response in objects:
-            yield file, response.get("Response", response)
+            wrapped = response.get("Response")
+            yield file, wrapped if isinstance(wrapped, dict) and len(response) == 1 else response
 
 
 def _objects(file: ExportFile) -> Iterator[Json]:
@@ -60,6 +72,8 @@ def _objects(file: ExportFile) -> Iterator[Json]:
         except json.JSONDecodeError as error:
             source = f"{file.name}:{error.lineno}"
             raise DocumentError([Problem(source, "", text(f"not JSON: {error.msg}", "export it again"))]) from None
+        except (RecursionError, ValueError):
+            raise refused(file, "it is nested too deeply, or a number is too long", "export it again") from None
         elements = value if isinstance(value, list) else [value]
         for element in elements:
             if not isinstance(element, dict):

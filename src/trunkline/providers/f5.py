@@ -9,9 +9,11 @@ from typing import Any
 
 from trunkline.documents.dns_name import normalize_name
 from trunkline.documents.ip_text import read_network
-from trunkline.lines.catalogue import country_line
-from trunkline.providers.conversion import DEFAULT, Body, Conversion, Group, Server, normalize_server, usable_name
+from trunkline.lines.catalogue import DEFAULT, country_line
+from trunkline.providers.answers import Body, Check, Group, Server, Steering, normalize_server
+from trunkline.providers.conversion import Conversion
 from trunkline.providers.export import ExportFile, Provider, refused
+from trunkline.providers.naming import usable_name
 from trunkline.providers.route53 import CONTINENTS
 
 DEFAULT_TTL = 30
@@ -54,10 +56,10 @@ class _Config:
         """Adds the names of a wide IP."""
         domain = normalize_name(_short(name))
         if _is_on(block, "rules"):
-            self.conversion.decide(domain, "uses iRules, which have no equivalent")
+            self.conversion.note(domain, "uses iRules, which have no equivalent")
         mode = str(block.get("pool-lb-mode", "round-robin"))
         if mode not in CONVERTIBLE_MODES:
-            self.conversion.decide(
+            self.conversion.note(
                 domain, f"chooses pools by {mode}, which depends on measurements: trunkline uses them in order"
             )
         pools = _in_order(block.get("pools"), "order")
@@ -74,22 +76,22 @@ class _Config:
         aliases = [normalize_name(_short(alias)) for alias in block.get("aliases") or {}]
         for served_name in (domain, *aliases):
             if "disabled" in block:
-                self.conversion.decide(served_name, "is disabled in the export: left out")
+                self.conversion.note(served_name, "is disabled in the export: left out")
             elif groups:
-                self.conversion.add_access_domain(served_name, type.upper(), min(ttls), groups, policy, sticky=sticky)
+                self.conversion.steer(served_name, type.upper(), min(ttls), Steering(groups, policy, sticky))
             else:
-                self.conversion.decide(served_name, "has no pool with a member: left out")
+                self.conversion.note(served_name, "has no pool with a member: left out")
 
     def _explain_persistence(self, domain: str, block: Block, *, is_converted: bool) -> None:
         """Notes how sticky answers differ from the persistence of a wide IP."""
         no_state = "no state is kept, so clients return to their first server after it recovers"
         if not is_converted:
-            self.conversion.decide(domain, f"uses persistence, but has no choice by weight to make sticky: {no_state}")
+            self.conversion.note(domain, f"uses persistence, but has no choice by weight to make sticky: {no_state}")
             return
-        self.conversion.decide(domain, f"uses persistence, which became sticky answers for each /24 or /48: {no_state}")
+        self.conversion.note(domain, f"uses persistence, which became sticky answers for each /24 or /48: {no_state}")
         for setting, length in PERSISTENCE_MASKS.items():
             if str(block.get(setting, length)) != length:
-                self.conversion.decide(domain, f"has {setting} {block[setting]}: sticky answers always use {length}")
+                self.conversion.note(domain, f"has {setting} {block[setting]}: sticky answers always use {length}")
 
     def _pool(self, type: str, name: str) -> Block:
         return self.objects.get(f"pool {type}", {}).get(name, {})
@@ -98,14 +100,14 @@ class _Config:
         pool = self._pool(type, name)
         member_mode = str(pool.get("load-balancing-mode", "round-robin"))
         if member_mode not in CONVERTIBLE_MODES or member_mode == "topology":
-            self.conversion.decide(
+            self.conversion.note(
                 domain, f"{_short(name)} chooses by {member_mode}: trunkline uses its members in order"
             )
         members = _in_order(pool.get("members"), "member-order")
         servers = []
         for member, settings in members:
             if "disabled" in (settings or {}) or "disabled" in pool:
-                self.conversion.decide(domain, f"{_short(member)} is disabled in the export: left out")
+                self.conversion.note(domain, f"{_short(member)} is disabled in the export: left out")
             elif endpoint := self._endpoint(domain, type, member):
                 ratio = int(_setting(settings, "ratio", 1)) if member_mode == "ratio" else 1
                 servers.append(normalize_server(Server(endpoint, ratio, self._monitors(domain, pool, member))))
@@ -120,7 +122,7 @@ class _Config:
             return _short(member)
         destination = self._destination(member)
         if destination is None:
-            self.conversion.decide(domain, f"the address of {_short(member)} is not in the export: left out")
+            self.conversion.note(domain, f"the address of {_short(member)} is not in the export: left out")
             return ""
         return str(destination["v4"] or destination["v6"])
 
@@ -131,7 +133,7 @@ class _Config:
         virtual_server = virtual_servers.get(name) or virtual_servers.get(_short(name)) or {}
         return _DESTINATION.fullmatch(_short(str(virtual_server.get("destination", ""))))
 
-    def _monitors(self, domain: str, pool: Block, member: str) -> tuple[str, ...]:
+    def _monitors(self, domain: str, pool: Block, member: str) -> tuple[Check, ...]:
         words = str(pool.get("monitor", "")).split()
         names = [word for word in words if word not in MONITOR_RULE_WORDS and not word.isdecimal()]
         destination = self._destination(member)
@@ -145,10 +147,10 @@ class _Config:
                 return kind.removeprefix("monitor "), blocks[name]
         return _short(name).replace("_", "-"), {}
 
-    def _monitor(self, domain: str, name: str, port: str) -> str:
+    def _monitor(self, domain: str, name: str, port: str) -> Check:
         kind, settings = self._find_monitor(name)
         if kind not in MONITORS:
-            self.conversion.decide(
+            self.conversion.note(
                 domain, f"the monitor {_short(name)} ({kind}) has no equivalent: replaced with a TCP check"
             )
         protocol = MONITORS.get(kind, "tcp")
@@ -160,7 +162,7 @@ class _Config:
             body |= {"name": f"{body['name']} {port}", "port": int(port)}
         if protocol in ("http", "https"):
             body |= _http_fields(settings)
-        return self.conversion.add_monitor(body)
+        return self.conversion.check(body)
 
     def _lines(self, domain: str, pool: str) -> tuple[str, ...]:
         """The lines of the topology records that lead to this pool."""
@@ -184,16 +186,17 @@ class _Config:
             yield DEFAULT
         elif kind == "subnet":
             code = f"subnet-{re.sub('[^a-z0-9]', '-', value.lower())}"
-            self.conversion.documents["lines"][code] = {"name": code, "networks": [value]}
+            self.conversion.lines[code] = {"name": code, "networks": [value]}
             yield code
         elif kind == "region":
             for member in self.objects.get("region", {}).get(value, {}).get("region-members") or {}:
                 yield from self._line(domain, member)
         else:
-            self.conversion.decide(domain, f"has an answer for {clients}, which is not a line in trunkline: left out")
+            self.conversion.note(domain, f"has an answer for {clients}, which is not a line in trunkline: left out")
 
 
 def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
+    conversion.has_whole_zones = False
     config = _Config(conversion)
     for file in files:
         for key, block in _blocks(file).items():
@@ -212,7 +215,7 @@ def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
             if type in ("a", "aaaa", "cname"):
                 config.add_wide_ip(type, name, block)
             else:
-                conversion.decide(normalize_name(_short(name)), f"is a wide IP for {type.upper()} records: left out")
+                conversion.note(normalize_name(_short(name)), f"is a wide IP for {type.upper()} records: left out")
 
 
 def _blocks(file: ExportFile) -> Block:

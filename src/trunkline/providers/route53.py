@@ -9,9 +9,11 @@ from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
 from trunkline.documents.dns_name import normalize_name
-from trunkline.lines.catalogue import country_line
-from trunkline.providers.conversion import DEFAULT, Body, Conversion, Group, Server, normalize_server, usable_name
+from trunkline.lines.catalogue import DEFAULT, country_line
+from trunkline.providers.answers import Body, Check, Group, Server, Steering, normalize_server
+from trunkline.providers.conversion import Conversion
 from trunkline.providers.export import ExportFile, Json, Provider, refused, responses
+from trunkline.providers.naming import usable_name
 
 CONTINENTS = {
     "AF": "os_africa",
@@ -69,7 +71,7 @@ class _Zone:
 
     conversion: Conversion
     sets: dict[Key, list[Json]] = field(default_factory=lambda: defaultdict(list))
-    monitors: dict[str, str] = field(default_factory=dict)
+    monitors: dict[str, Check] = field(default_factory=dict)
     locations: dict[str, str] = field(default_factory=dict)
 
     def add(self, key: Key) -> None:
@@ -80,25 +82,23 @@ class _Zone:
             self.conversion.record(name, type, first.get("TTL"), _values(first))
         elif type not in ("A", "AAAA", "CNAME") and "AliasTarget" in first:
             target = _name(first["AliasTarget"]["DNSName"])
-            self.conversion.decide(name, f"its {type} records are an alias for {target}: add those of that name")
+            self.conversion.note(name, f"its {type} records are an alias for {target}: add those of that name")
         elif type not in ("A", "AAAA", "CNAME"):
-            self.conversion.decide(
+            self.conversion.note(
                 name, f"its {type} records depend on the client: after the import, all get the first ones"
             )
             self.conversion.record(name, type, first.get("TTL"), _values(first))
         else:
             groups, policy = self.groups(key, MAX_ALIASES)
             ttl = min((record_set["TTL"] for record_set in self.sets[key] if record_set.get("TTL")), default=ALIAS_TTL)
-            self.conversion.steer(name, type, ttl, groups, policy)
+            self.conversion.steer(name, type, ttl, Steering(groups, policy))
 
     def groups(self, key: Key, aliases_left: int) -> tuple[list[Group], str]:
         """The groups of a name and type, and the policy that chooses among them; aliases are followed."""
         name, type = key
         record_sets = [record_set for record_set in self.sets[key] if record_set.get("Weight") != 0]
         if len(record_sets) < len(self.sets[key]):
-            self.conversion.decide(
-                name, "a record set has the weight 0, which is used only if all others fail: left out"
-            )
+            self.conversion.note(name, "a record set has the weight 0, which is used only if all others fail: left out")
         answers = []
         for record_set in record_sets:
             if group := self._group(name, type, record_set, aliases_left):
@@ -121,7 +121,7 @@ class _Zone:
         has_china = any(_country(answer.record_set) == "CN" for answer in answers)
         first_by_distance = next((answer for answer in answers if _is_by_distance(answer.record_set)), None)
         if first_by_distance:
-            self.conversion.decide(
+            self.conversion.note(
                 name, "is answered by latency or distance: after the import by continent, others get the first"
             )
         for answer in answers:
@@ -135,7 +135,7 @@ class _Zone:
         geo = record_set.get("GeoLocation") or {}
         if geo.get("SubdivisionCode", "*") != "*":
             area = f"{geo['CountryCode']}-{geo['SubdivisionCode']}"
-            self.conversion.decide(name, f"has an answer for {area} alone, which is not a line in trunkline: left out")
+            self.conversion.note(name, f"has an answer for {area} alone, which is not a line in trunkline: left out")
             return ()
         if country := _country(record_set):
             return (DEFAULT if country == "*" else country_line(country),)
@@ -154,9 +154,7 @@ class _Zone:
         location = routing["LocationName"]
         if location != "*" and location not in self.locations:
             remedy = "export them with aws route53 list-cidr-blocks"
-            self.conversion.decide(
-                name, f"the networks of {location} are not in the export, so it is left out: {remedy}"
-            )
+            self.conversion.note(name, f"the networks of {location} are not in the export, so it is left out: {remedy}")
             return ()
         return (self.locations.get(location, DEFAULT),)
 
@@ -165,16 +163,16 @@ class _Zone:
         alias = record_set.get("AliasTarget")
         if not alias:
             monitors = self._monitors(name, record_set)
-            return Group(tuple(normalize_server(Server(value, monitors=monitors)) for value in _values(record_set)))
+            return Group(tuple(normalize_server(Server(value, checks=monitors)) for value in _values(record_set)))
         target = _name(alias["DNSName"])
         if (target, type) not in self.sets:
             return Group((self._host(name, type, record_set),))
         if not aliases_left:
-            self.conversion.decide(name, f"leads back to itself through {target}: left out")
+            self.conversion.note(name, f"leads back to itself through {target}: left out")
             return None
         groups, policy = self.groups((target, type), aliases_left - 1)
         if policy == "source_nearest" or len({group.type for group in groups}) > 1:
-            self.conversion.decide(
+            self.conversion.note(
                 name, f"depends on the client in two steps, through {target}: only the first step is imported"
             )
             groups = groups[:1]
@@ -185,19 +183,19 @@ class _Zone:
         """The target of an alias that is not in the export, such as a load balancer. Route 53 answers with its IP
         addresses, so it is flattened."""
         alias = record_set["AliasTarget"]
-        server = normalize_server(Server(_name(alias["DNSName"]), monitors=self._monitors(name, record_set)))
+        server = normalize_server(Server(_name(alias["DNSName"]), checks=self._monitors(name, record_set)))
         can_fail_over = "SetIdentifier" in record_set and alias.get("EvaluateTargetHealth")
-        if can_fail_over and not server.monitors and not self.conversion.monitor:
+        if can_fail_over and not server.checks and not self.conversion.default_check:
             cause = f"Route 53 knows the health of {server.endpoint} (EvaluateTargetHealth), and trunkline does not"
-            self.conversion.decide(name, f"{cause}: for failover, add a monitor, such as --monitor https")
+            self.conversion.note(name, f"{cause}: for failover, add a monitor, such as --monitor https")
         return server if type == "CNAME" else server.flattened(type)
 
-    def _monitors(self, name: str, record_set: Json) -> tuple[str, ...]:
+    def _monitors(self, name: str, record_set: Json) -> tuple[Check, ...]:
         check_id = record_set.get("HealthCheckId")
         if not check_id:
             return ()
         if check_id not in self.monitors:
-            self.conversion.decide(
+            self.conversion.note(
                 name,
                 f"its health check {check_id} is not in the export: add the output of aws route53 list-health-checks",
             )
@@ -218,7 +216,7 @@ def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
         elif "HealthChecks" in response:
             for check in response["HealthChecks"]:
                 if body := _monitor(check, conversion):
-                    zone.monitors[check["Id"]] = conversion.add_monitor(body)
+                    zone.monitors[check["Id"]] = conversion.check(body)
         elif "CidrBlocks" in response:
             zone.locations |= _add_locations(response, conversion)
         else:
@@ -237,7 +235,7 @@ def _monitor(check: Json, conversion: Conversion) -> Body | None:
     settings = check["HealthCheckConfig"]
     protocol = PROTOCOLS.get(settings["Type"])
     if not protocol or settings.get("Inverted") or settings.get("Disabled"):
-        conversion.decide(
+        conversion.note(
             check["Id"], f"this health check ({settings['Type']}) has no equivalent: its servers count as up"
         )
         return None
@@ -262,7 +260,7 @@ def _add_locations(response: Json, conversion: Conversion) -> dict[str, str]:
         networks[block["LocationName"]].append(block["CidrBlock"])
     codes = {name: f"cidr-{re.sub('[^a-z0-9_-]', '-', name.lower())}"[:64] for name in networks}
     for name, code in codes.items():
-        conversion.documents["lines"][code] = {"name": code, "title": name, "networks": networks[name]}
+        conversion.lines[code] = {"name": code, "title": name, "networks": networks[name]}
     return codes
 
 

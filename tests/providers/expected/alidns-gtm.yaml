@@ -48,6 +48,7 @@ access_domains:
     lines: [default]
 
 # Messages:
-# 1 record set, 1 access domain, 3 lines
-# 1 to look at:
-#   example.com  has no records in the export: if the node has this zone, delete it under `zones`
+# 1 name read: 1 answer the same, 0 differ
+# written: 1 record set, 1 access domain, 3 lines
+# notes:
+#   example.com  has no records in the export: if the node has this zone, delete it under `zones`, or `apply` removes its records

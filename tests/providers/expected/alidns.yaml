@@ -10,6 +10,10 @@ zones:
   - type: TXT
     ttl: 600
     data: ['v=spf1 include:spf.example.net -all']
+  - name: _sip._tcp
+    type: SRV
+    ttl: 600
+    data: [0 5 5060 sip.example.com.]
   - name: api
     type: A
     ttl: 600
@@ -22,10 +26,6 @@ zones:
     type: CNAME
     ttl: 600
     data: [docs.example.net.]
-  - name: _sip._tcp
-    type: SRV
-    ttl: 600
-    data: [0 5 5060 sip.example.com.]
   - name: sip
     type: A
     ttl: 600
@@ -36,34 +36,34 @@ zones:
     data: [192.0.2.50]
 
 addresses:
-- {name: 192.0.2.1, endpoint: 192.0.2.1}
-- {name: 192.0.2.2, endpoint: 192.0.2.2}
-- {name: 192.0.2.3, endpoint: 192.0.2.3}
-- {name: www.cdn.example.net, endpoint: www.cdn.example.net}
-- {name: 192.0.2.10, endpoint: 192.0.2.10}
-- {name: 192.0.2.11, endpoint: 192.0.2.11}
-- {name: 192.0.2.40, endpoint: 192.0.2.40}
-- {name: 10.0.0.40, endpoint: 10.0.0.40}
+- {name: 192.0.2.1-a7e3f2a8, endpoint: 192.0.2.1}
+- {name: 192.0.2.2-b3cc46bc, endpoint: 192.0.2.2}
+- {name: 192.0.2.3-eeabec6c, endpoint: 192.0.2.3}
+- {name: www.cdn.example.net-da9b02c0, endpoint: www.cdn.example.net}
+- {name: 192.0.2.10-95f6534e, endpoint: 192.0.2.10}
+- {name: 192.0.2.11-132a4a03, endpoint: 192.0.2.11}
+- {name: 192.0.2.40-030156cd, endpoint: 192.0.2.40}
+- {name: 10.0.0.40-378f2a1d, endpoint: 10.0.0.40}
 
 pools:
-- name: 192.0.2.1
-  addresses: [192.0.2.1]
-- name: 192.0.2.2
-  addresses: [192.0.2.2]
-- name: 192.0.2.3
-  addresses: [192.0.2.3]
-- name: www.cdn.example.net
+- name: 192.0.2.1-e36fc9f5
+  addresses: [192.0.2.1-a7e3f2a8]
+- name: 192.0.2.2-865d58b1
+  addresses: [192.0.2.2-b3cc46bc]
+- name: 192.0.2.3-3b5eb7f3
+  addresses: [192.0.2.3-eeabec6c]
+- name: www.cdn.example.net-9038099e
   type: domain
-  addresses: [www.cdn.example.net]
-- name: 192.0.2.10, 192.0.2.11
+  addresses: [www.cdn.example.net-da9b02c0]
+- name: 192.0.2.10, 192.0.2.11-5b47a972
   policy: weight
   addresses:
-  - {address: 192.0.2.10, weight: 3}
-  - 192.0.2.11
-- name: 192.0.2.40
-  addresses: [192.0.2.40]
-- name: 10.0.0.40
-  addresses: [10.0.0.40]
+  - {address: 192.0.2.10-95f6534e, weight: 3}
+  - 192.0.2.11-132a4a03
+- name: 192.0.2.40-328fefac
+  addresses: [192.0.2.40-030156cd]
+- name: 10.0.0.40-70c43cf1
+  addresses: [10.0.0.40-378f2a1d]
 
 access_domains:
 - name: www.example.com
@@ -71,25 +71,25 @@ access_domains:
   enabled: true
   policy: source_nearest
   pools:
-  - pool: 192.0.2.1
+  - pool: 192.0.2.1-e36fc9f5
     lines: [default]
-  - pool: 192.0.2.2
+  - pool: 192.0.2.2-865d58b1
     lines: [telecom]
-  - pool: 192.0.2.3
+  - pool: 192.0.2.3-3b5eb7f3
     lines: [unicom, cn_mobile_guangdong]
-  - pool: www.cdn.example.net
+  - pool: www.cdn.example.net-9038099e
     lines: [oversea]
 - name: static.example.com
   enabled: true
-  pools: ['192.0.2.10, 192.0.2.11']
+  pools: ['192.0.2.10, 192.0.2.11-5b47a972']
 - name: office.example.com
   ttl: 600
   enabled: true
   policy: source_nearest
   pools:
-  - pool: 192.0.2.40
+  - pool: 192.0.2.40-328fefac
     lines: [default]
-  - pool: 10.0.0.40
+  - pool: 10.0.0.40-70c43cf1
     lines: [line-17]
 
 lines:
@@ -98,8 +98,9 @@ lines:
   networks: [10.0.0.0/22]
 
 # Messages:
-# 9 record sets, 3 access domains, 6 lines
-# 3 to look at:
+# 9 names read: 9 answer the same, 0 differ
+# written: 9 record sets, 3 access domains, 6 lines
+# notes:
 #   shop.example.com  is forwarded to https://shop.example.net/, which has no equivalent: a web server has to redirect
 #   old.example.com  A 192.0.2.99 is switched off at the provider: left out
 #   example.com  its NS record is dns1.hichina.com.: name your own name servers with --nameserver

@@ -24,34 +24,34 @@ zones:
     data: [d1.example.net.]
 
 monitors:
-- {name: https www.example.com, protocol: https, port: 443, host: www.example.com, path: /health}
+- {name: https www.example.com-d8d322cc, protocol: https, port: 443, host: www.example.com, path: /health}
 
 addresses:
-- name: 192.0.2.1
+- name: 192.0.2.1-eb376aed
   endpoint: 192.0.2.1
-  monitors: [https www.example.com]
-- name: 192.0.2.2
+  monitors: [https www.example.com-d8d322cc]
+- name: 192.0.2.2-2e9db48d
   endpoint: 192.0.2.2
-  monitors: [https www.example.com]
-- {name: 198.51.100.1, endpoint: 198.51.100.1}
+  monitors: [https www.example.com-d8d322cc]
+- {name: 198.51.100.1-3e8fd276, endpoint: 198.51.100.1}
 
 pools:
-- name: 192.0.2.1, 192.0.2.2
+- name: 192.0.2.1, 192.0.2.2-86511d2c
   policy: weight
   addresses:
-  - {address: 192.0.2.1, weight: 2}
-  - 192.0.2.2
-- name: 198.51.100.1
-  addresses: [198.51.100.1]
+  - {address: 192.0.2.1-eb376aed, weight: 2}
+  - 192.0.2.2-2e9db48d
+- name: 198.51.100.1-588c7408
+  addresses: [198.51.100.1-3e8fd276]
 
 access_domains:
 - name: www.example.com
   enabled: true
   policy: source_nearest
   pools:
-  - pool: 192.0.2.1, 192.0.2.2
+  - pool: 192.0.2.1, 192.0.2.2-86511d2c
     lines: [os_asia, internal, os_oceanica, subnets-of-asia]
-  - pool: 198.51.100.1
+  - pool: 198.51.100.1-588c7408
     lines: [os_asia, internal, os_oceanica, subnets-of-asia, default]
 
 lines:
@@ -59,8 +59,9 @@ lines:
   networks: [203.0.113.0/24]
 
 # Messages:
-# 6 record sets, 1 access domain, 5 lines
-# 3 to look at:
+# 5 names read: 5 answer the same, 0 differ
+# written: 6 record sets, 1 access domain, 5 lines
+# notes:
 #   www.example.com  has an answer for NA-US-CA alone, which is not a line in trunkline: left out
 #   www.example.com  198.51.100.9 is set to down in octoDNS: left out
 #   example.com  its NS record is ns1.example.net.: name your own name servers with --nameserver

@@ -9,18 +9,11 @@ from typing import Any
 import yaml
 
 from trunkline.documents.dns_name import normalize_name
-from trunkline.lines.catalogue import country_line
-from trunkline.providers.conversion import (
-    DEFAULT,
-    Body,
-    Conversion,
-    Group,
-    Server,
-    full_name,
-    normalize_server,
-    usable_name,
-)
+from trunkline.lines.catalogue import DEFAULT, country_line
+from trunkline.providers.answers import Body, Check, Group, Server, Steering, normalize_server
+from trunkline.providers.conversion import Conversion, full_name
 from trunkline.providers.export import ExportFile, Json, Provider, refused
+from trunkline.providers.naming import usable_name
 from trunkline.providers.route53 import ALIAS_TTL, CONTINENTS
 
 DEFAULT_TTL = 3600
@@ -62,14 +55,14 @@ def _add(name: str, zone: str, record: Json, conversion: Conversion) -> None:
     type = "ALIAS" if record["type"] == "ANAME" else str(record["type"])
     ttl = int(record.get("ttl", DEFAULT_TTL))
     if (record.get("octodns") or {}).get("ignored"):
-        conversion.decide(name, f"its {type} record is ignored by octoDNS: left out")
+        conversion.note(name, f"its {type} record is ignored by octoDNS: left out")
     elif "dynamic" in record and type in ("A", "AAAA", "CNAME", "ALIAS"):
-        conversion.steer(name, type, ttl, [*_groups(name, record, conversion)], "source_nearest")
+        conversion.steer(name, type, ttl, Steering([*_groups(name, record, conversion)], "source_nearest"))
     elif type == "Route53Provider/ALIAS":
         for alias in _as_list(record.get("values", record.get("value"))):
             _add_route53_alias(name, zone, alias, conversion)
     elif type == "URLFWD":
-        conversion.decide(name, "is forwarded to another URL, which has no equivalent: a web server has to redirect")
+        conversion.note(name, "is forwarded to another URL, which has no equivalent: a web server has to redirect")
     else:
         values = record.get("values", record.get("value"))
         conversion.record(name, type, ttl, [_data(type, value) for value in _as_list(values)])
@@ -82,9 +75,9 @@ def _add_route53_alias(name: str, zone: str, alias: Json, conversion: Conversion
     is_absolute = written.endswith(".") or bool(alias.get("hosted-zone-id"))
     target = normalize_name(written) if is_absolute else full_name(written, zone)
     if type in ("A", "AAAA"):
-        conversion.steer(name, type, ALIAS_TTL, [Group((Server(target).flattened(type),))])
+        conversion.steer(name, type, ALIAS_TTL, Steering([Group((Server(target).flattened(type),))]))
     else:
-        conversion.decide(name, f"its {type} records are an alias for {target}: add those of that name")
+        conversion.note(name, f"its {type} records are an alias for {target}: add those of that name")
 
 
 def _data(type: str, value: Any) -> str:
@@ -124,11 +117,11 @@ def _lines_by_chain(chains: Mapping[str, list[str]]) -> dict[tuple[str, ...], li
     return lines
 
 
-def _servers(name: str, pool: Json, monitors: tuple[str, ...], conversion: Conversion) -> Iterator[Server]:
+def _servers(name: str, pool: Json, monitors: tuple[Check, ...], conversion: Conversion) -> Iterator[Server]:
     for value in pool["values"]:
         status = value.get("status", "obey")
         if status == "down":
-            conversion.decide(name, f"{value['value']} is set to down in octoDNS: left out")
+            conversion.note(name, f"{value['value']} is set to down in octoDNS: left out")
             continue
         checked = () if status == "up" else monitors
         yield normalize_server(Server(str(value["value"]), int(value.get("weight", 1)), checked))
@@ -137,12 +130,12 @@ def _servers(name: str, pool: Json, monitors: tuple[str, ...], conversion: Conve
 def _lines(name: str, rule: Json, conversion: Conversion) -> Iterator[str]:
     if subnets := rule.get("subnets"):
         code = usable_name(f"subnets-of-{rule['pool']}").lower().replace(" ", "-").replace(".", "-")
-        conversion.documents["lines"].setdefault(code, {"name": code, "networks": [*subnets]})
+        conversion.lines.setdefault(code, {"name": code, "networks": [*subnets]})
         yield code
     for geo in rule.get("geos") or ():
         continent, _, country = str(geo).partition("-")
         if "-" in country:
-            conversion.decide(name, f"has an answer for {geo} alone, which is not a line in trunkline: left out")
+            conversion.note(name, f"has an answer for {geo} alone, which is not a line in trunkline: left out")
         else:
             yield country_line(country) if country else CONTINENTS[continent]
             if geo == "AS":
@@ -151,18 +144,18 @@ def _lines(name: str, rule: Json, conversion: Conversion) -> Iterator[str]:
         yield DEFAULT
 
 
-def _monitors(name: str, record: Json, conversion: Conversion) -> tuple[str, ...]:
+def _monitors(name: str, record: Json, conversion: Conversion) -> tuple[Check, ...]:
     """The health check of a record, with the defaults of octoDNS."""
     check = (record.get("octodns") or {}).get("healthcheck") or {}
     protocol = str(check.get("protocol", "HTTPS")).lower()
     if protocol == "icmp":
-        return (conversion.add_monitor({"name": "ping", "protocol": "ping"}),)
+        return (conversion.check({"name": "ping", "protocol": "ping"}),)
     port = int(check.get("port", 443))
     body: Body = {"name": f"{protocol} {port}", "protocol": protocol, "port": port}
     if protocol != "tcp":
         host = check.get("host") or name
         body |= {"name": f"{protocol} {host}", "host": host, "path": check.get("path", "/_dns")}
-    return (conversion.add_monitor(body),)
+    return (conversion.check(body),)
 
 
 def _as_list(value: Any) -> Sequence[Any]:

@@ -1,0 +1,135 @@
+"""What a name answers, in terms that all providers have: servers, their checks, and groups of servers."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Any
+
+from trunkline.documents.endpoint import endpoint_type, normalize_endpoint
+from trunkline.lines.catalogue import DEFAULT
+
+Body = dict[str, Any]
+"""The fields of an object, as in a configuration file."""
+
+RECORD_TYPE_OF = {"IPv4": "A", "IPv6": "AAAA", "domain": "CNAME"}
+POOL_TYPE_OF = {"A": "IPv4", "AAAA": "IPv6"}
+
+
+@dataclass(frozen=True, slots=True)
+class Check:
+    """A health check of a server. `port` and `endpoint` are set if they differ from the monitor's and the server's.
+
+    The monitor's fields are kept as JSON, so that checks and everything that contains them can be hashed.
+    """
+
+    monitor_json: str
+    port: int | None = None
+    endpoint: str = ""
+
+    @property
+    def monitor(self) -> Body:
+        """The fields of the monitor. Its `name` is only the beginning of the name that it will get."""
+        body: Body = json.loads(self.monitor_json)
+        return body
+
+
+@dataclass(frozen=True, slots=True)
+class Server:
+    """A server in an answer: an IP address or a host name. It becomes an address.
+
+    A host name is answered as a CNAME, unless it is `flattened_to` its IPv4 or IPv6 addresses. `judgement` says how
+    many of the checks must succeed. `lines` count only in a group with the policy source_nearest.
+    """
+
+    endpoint: str
+    weight: int = 1
+    checks: tuple[Check, ...] = ()
+    judgement: str = "any_ok"
+    flattened_to: str = ""
+    lines: tuple[str, ...] = ()
+    name: str = ""
+
+    def flattened(self, record_type: str) -> Server:
+        """The server for answers of the type A or AAAA that cannot be a CNAME. An IP address stays as it is."""
+        is_host_name = endpoint_type(self.endpoint) == "domain"
+        return replace(self, flattened_to=POOL_TYPE_OF[record_type]) if is_host_name else self
+
+
+@dataclass(frozen=True, slots=True)
+class Group:
+    """Servers that are returned together, or from which the policy selects. It becomes a pool.
+
+    Without a `name`, the pool is named after its servers. `judgement` says how many of them must be up.
+    """
+
+    servers: tuple[Server, ...]
+    lines: tuple[str, ...] = (DEFAULT,)
+    policy: str = "round_robin"
+    weight: int = 1
+    name: str = ""
+    sticky: bool = False
+    judgement: str = "any_ok"
+
+    @property
+    def type(self) -> str:
+        """IPv4, IPv6 or domain."""
+        return self.servers[0].flattened_to or endpoint_type(self.servers[0].endpoint)
+
+    @property
+    def has_flattened(self) -> bool:
+        """Whether a server is a flattened host name."""
+        return any(server.flattened_to for server in self.servers)
+
+    @property
+    def has_checks(self) -> bool:
+        """Whether a server is checked."""
+        return any(server.checks for server in self.servers)
+
+    def flattened(self, record_type: str) -> Group:
+        """The group with its host names flattened, for answers of the type A or AAAA."""
+        return replace(self, servers=tuple(server.flattened(record_type) for server in self.servers))
+
+    @property
+    def is_a_record_set(self) -> bool:
+        """Whether every client gets all of these servers at all times, so that ordinary records are enough."""
+        has_only_ips = self.type != "domain" and not self.has_flattened
+        all_together = len(self.servers) == 1 or (self.policy == "round_robin" and has_only_ips)
+        return all_together and self.lines == (DEFAULT,) and not self.has_checks
+
+
+@dataclass(frozen=True, slots=True)
+class Steering:
+    """How the answer for one name and type is chosen among groups. It becomes an access domain.
+
+    Without a `policy`, groups on lines are chosen by source_nearest, and others are returned together.
+    """
+
+    groups: Sequence[Group]
+    policy: str = ""
+    sticky: bool = False
+    all_down: str = "all_addresses"
+    all_down_records: tuple[str, ...] = ()
+
+    @property
+    def is_by_line(self) -> bool:
+        """Whether a group is only for the clients on some lines."""
+        return any(group.lines != (DEFAULT,) for group in self.groups)
+
+    def flattened(self, record_type: str) -> Steering:
+        """A copy with all host names flattened, for answers of the type A or AAAA."""
+        return replace(self, groups=tuple(group.flattened(record_type) for group in self.groups))
+
+
+def by_line(chains: Mapping[str, Sequence[Group]]) -> tuple[Group, ...]:
+    """The groups for the policy source_nearest. `chains` has the groups of each line in the order of failover."""
+    lines_by_chain: dict[tuple[Group, ...], list[str]] = {}
+    for line, chain in chains.items():
+        lines_by_chain.setdefault(tuple(dict.fromkeys(chain)), []).append(line)
+    return tuple(replace(group, lines=tuple(lines)) for chain, lines in lines_by_chain.items() for group in chain)
+
+
+def normalize_server(server: Server) -> Server:
+    """The server with its endpoint in normalized form; raises ValueError if no server can have that endpoint."""
+    return replace(server, endpoint=normalize_endpoint(server.endpoint.rstrip(".")))

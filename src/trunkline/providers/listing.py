@@ -1,0 +1,29 @@
+"""The messages about a conversion: differences for clients, and notes."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+
+
+@dataclass(slots=True)
+class Listing:
+    """Texts by their subject, which is a DNS name, or else the label of an object. Each text is kept once.
+
+    `differences` say that clients get other answers than at the provider, or may do so. `notes` do not.
+    """
+
+    differences: dict[str, list[str]] = field(default_factory=dict)
+    notes: dict[str, list[str]] = field(default_factory=dict)
+
+    def differs(self, subject: str, difference: str, remedy: str) -> None:
+        """Lists what differs for clients, and what to do about it."""
+        _add_once(self.differences.setdefault(subject, []), f"{difference}; {remedy}")
+
+    def note(self, subject: str, text: str) -> None:
+        """Lists something that does not change answers, such as a disabled record that was left out."""
+        _add_once(self.notes.setdefault(subject, []), text)
+
+
+def _add_once(texts: list[str], text: str) -> None:
+    if text not in texts:
+        texts.append(text)

@@ -1,0 +1,112 @@
+"""Lines for a provider's places, such that every client gets what the provider gives it.
+
+trunkline ranks a client's lines in a fixed order: a carrier comes before a province, and a country before its
+continent. A provider may rank them otherwise. Its order is kept by using further lines: if a province comes before a
+carrier, the carrier's line in that province gets the answer of the province.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
+from functools import cache, lru_cache
+from typing import TypeVar
+
+from trunkline.lines.catalogue import (
+    CARRIERS_WITH_AREAS,
+    CARRIERS_WITH_PROVINCES,
+    DEFAULT,
+    Category,
+    catalogue,
+    chain,
+    country_line,
+)
+
+T = TypeVar("T", bound=Hashable)
+
+Client = tuple[str, ...]
+"""The lines of a class of clients, in trunkline's order."""
+
+CONTINENTS: Mapping[str, tuple[str, ...]] = {
+    "AF": ("os_africa",),
+    "AN": (),
+    "AS": ("os_asia", "internal"),
+    "EU": ("os_euro",),
+    "NA": ("os_namerica",),
+    "OC": ("os_oceanica",),
+    "SA": ("os_samerica",),
+}
+"""The lines of each continent. The line for Asia does not include mainland China, and Antarctica has none."""
+
+
+def continent_lines(code: str) -> tuple[str, ...]:
+    """The lines of a continent by its two letters; none for Antarctica and for an unknown code."""
+    return CONTINENTS.get(code, ())
+
+
+def line_of_country(iso: str) -> str | None:
+    """The line of a country by its ISO 3166 code; None if it has none of its own."""
+    line = country_line(iso)
+    return None if line == "oversea" else line
+
+
+def assign_lines(used_lines: Iterable[str], choose: Callable[[frozenset[str]], T]) -> tuple[dict[str, T], list[str]]:
+    """What each line must get, and the classes of clients for which no line can keep the provider's choice.
+
+    `used_lines` are the built-in lines that the provider's rules mention. `choose` gets those of them that a class of
+    clients is on, with `default`, and returns the provider's choice.
+    """
+    used = frozenset([*used_lines, DEFAULT])
+    choose_once = cache(choose)
+    chosen: dict[str, T] = {}
+
+    def gets_other_choice(client: Client) -> bool:
+        best_line = next(line for line in client if line in chosen)
+        return chosen[best_line] != choose_once(used.intersection(client))
+
+    for client in _distinct_clients(used):
+        line = client[0]
+        if line in used or gets_other_choice(client):
+            chosen[line] = choose_once(used.intersection(client))
+    conflicts = [title for title, client in _clients_without_own_line(used) if gets_other_choice(client)]
+    return chosen, conflicts
+
+
+@lru_cache(1024)
+def _distinct_clients(used: frozenset[str]) -> list[Client]:
+    """The typical clients of the lines that may need a choice of their own, the lowest in trunkline's order first."""
+    clients = _typical_clients()
+    distinct = []
+    for code, client in clients.items():
+        parent = catalogue()[code].parent
+        if parent is None or used.intersection(client) != used.intersection(clients[parent]):
+            distinct.append(client)
+    return distinct
+
+
+@cache
+def _typical_clients() -> dict[str, Client]:
+    """For each line, the client for which it is the best one. The lowest lines in trunkline's order come first."""
+    clients = {}
+    for line in sorted(catalogue().values(), key=lambda line: -line.category):
+        if line.category is not Category.ISP:
+            clients[line.code] = chain(line.code)
+        elif line.code.startswith("cn_"):
+            _, _, region = line.code.split("_", 2)
+            clients[line.code] = chain(line.code, f"cn_region_{region}")
+        else:
+            clients[line.code] = chain(line.code, "internal")
+    return clients
+
+
+def _clients_without_own_line(used: frozenset[str]) -> Iterator[tuple[str, Client]]:
+    """Clients of a network that has no lines for regions, such as a small carrier, in each region that is used."""
+    lines = [catalogue()[code] for code in sorted(used) if code in catalogue()]
+    regions = [line.code for line in lines if line.category is Category.REGION]
+    for network in lines:
+        has_regions = network.code.startswith("cn_") or network.code in (*CARRIERS_WITH_AREAS, *CARRIERS_WITH_PROVINCES)
+        if network.category >= Category.REGION or has_regions:
+            continue
+        for region in regions:
+            client = chain(network.code, region)
+            if network.category is not Category.ISP or "internal" in client:
+                yield f"{network.code} in {region}", client

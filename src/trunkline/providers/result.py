@@ -1,0 +1,208 @@
+"""Makes a configuration that a node accepts from a conversion, and sums it up.
+
+What a node would refuse is left out and listed, so that one name never stops the others.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+
+import dns.name
+
+from trunkline.cli.files import documents_of
+from trunkline.cli.output import count
+from trunkline.documents.check import check, refused_names
+from trunkline.documents.config import Config
+from trunkline.documents.reading.read import read_data
+from trunkline.documents.zones.alias import type_from_text
+from trunkline.documents.zones.record_data import read_record_data
+from trunkline.errors import DocumentError, Problem
+from trunkline.lines.catalogue import published_codes
+from trunkline.providers.access_domains import AccessDomainWriter
+from trunkline.providers.answers import Body
+from trunkline.providers.conversion import BY_HAND, Conversion
+from trunkline.providers.zones import Zones
+
+KINDS = {
+    "zones": "zone",
+    "lines": "line",
+    "monitors": "monitor",
+    "addresses": "address",
+    "pools": "pool",
+    "access_domains": "access_domain",
+}
+"""The kind of the objects in each section. Objects refer only to those in earlier sections."""
+
+_SOURCE = "result"
+_PLACE_IN_DATA = re.compile(rf"{_SOURCE}\.(\w+)\.(\d+)")
+_RECORD_FIELD = re.compile(r"records\.(\d+)(?:\.data\.(\d+))?")
+
+Sections = dict[str, list[Body]]
+
+
+@dataclass(frozen=True, slots=True)
+class Result:
+    """The configuration as data for a file and as objects, and the conversion with its listing."""
+
+    sections: Sections
+    config: Config
+    conversion: Conversion
+
+    def messages(self) -> Iterator[str]:
+        """The summary, the differences and the notes, a line at a time."""
+        conversion = self.conversion
+        names = {seen.name for seen in conversion.seen}
+        differing_count = len(names & conversion.differences.keys())
+        same_count = len(names) - differing_count
+        yield f"{count(len(names), 'name')} read: {same_count:,} answer the same, {differing_count:,} differ"
+        yield f"written: {self._contents()}"
+        for title, texts_by_subject in (("differences", conversion.differences), ("notes", conversion.notes)):
+            if texts_by_subject:
+                yield f"{title}:"
+            for subject, texts in texts_by_subject.items():
+                yield from (f"  {subject}  {text}" for text in texts)
+
+    def _contents(self) -> str:
+        record_set_count = sum(len(zone.records) for zone in self.config.zones.values())
+        domains = self.config.access_domains.values()
+        members = [member for pool in self.config.pools.values() for member in pool.addresses]
+        references = [*members, *(reference for domain in domains for reference in domain.pools)]
+        lines = {line for reference in references for line in reference.lines}
+        counts = count(record_set_count, "record set"), count(len(domains), "access domain"), count(len(lines), "line")
+        return ", ".join(counts)
+
+
+def result_of(conversion: Conversion, nameservers: Sequence[str] = ()) -> Result:
+    """The configuration. `nameservers` replace the NS records of each zone."""
+    zones = Zones.of(conversion)
+    writer = AccessDomainWriter(zones.names, conversion, conversion.default_check)
+    for (name, type), (ttl, steering) in zones.steered.items():
+        writer.add(name, type, ttl, steering)
+    generated = {"lines": conversion.lines, **writer.sections}
+    sections = {section: list(conversion.objects.get(section, ())) for section in KINDS}
+    for section, bodies in generated.items():
+        sections[section] += bodies.values()
+    sections["zones"] = list(zones.bodies(nameservers))
+    while True:
+        _remove_unused(sections, generated)
+        config, problems = _validate(sections)
+        if not problems:
+            return Result({section: bodies for section, bodies in sections.items() if bodies}, config, conversion)
+        _leave_out(problems, sections, conversion)
+
+
+def _validate(sections: Sections) -> tuple[Config, list[Problem]]:
+    """The configuration, or the problems for which a node would refuse it. The place of each is an object's title."""
+    try:
+        documents = documents_of(read_data(sections, _SOURCE))
+    except DocumentError as error:
+        return Config.of(()), [_with_title(problem, sections) for problem in error.problems]
+    config = Config.of(documents)
+    return config, [*refused_names(documents, {}), *check(config, published_codes())]
+
+
+def _with_title(problem: Problem, sections: Sections) -> Problem:
+    place = _PLACE_IN_DATA.match(problem.place)
+    if place is None:
+        return problem
+    section = place[1]
+    return Problem(_title(section, sections[section][int(place[2])]), problem.field, problem.reason)
+
+
+def _title(section: str, body: Body) -> str:
+    """What problems call an object, such as "pool Web"."""
+    key = f"{body['name']}/{body.get('type', 'A')}" if section == "access_domains" else body["name"]
+    return f"{KINDS[section]} {key}"
+
+
+def _leave_out(problems: Sequence[Problem], sections: Sections, conversion: Conversion) -> None:
+    """Removes what the problems are about. Raises DocumentError if that is impossible, as for a whole zone.
+
+    Records go first, because a problem of an access domain may only be a consequence of them.
+    """
+    by_title: dict[str, list[Problem]] = defaultdict(list)
+    for problem in problems:
+        by_title[problem.place].append(problem)
+    zones = sections["zones"]
+    changed_count = sum(_leave_out_records(zone, by_title[_title("zones", zone)], conversion) for zone in zones)
+    if not changed_count and not _leave_out_objects(by_title, sections, conversion):
+        raise DocumentError(problems)
+
+
+def _leave_out_records(zone: Body, problems: Sequence[Problem], conversion: Conversion) -> int:
+    """Removes the records that have problems, and returns the number of sets that it has changed."""
+    changed: set[int] = set()
+    for problem in problems:
+        field = _RECORD_FIELD.match(problem.field)
+        if field is None or int(field[1]) in changed:
+            continue
+        changed.add(int(field[1]))
+        record_set = zone["records"][int(field[1])]
+        data = record_set["data"]
+        invalid = dict.fromkeys([data[int(field[2])], *_unreadable(record_set)] if field[2] else data)
+        record_set["data"] = [value for value in data if value not in invalid]
+        name = zone["name"] if record_set["name"] == "@" else f"{record_set['name']}.{zone['name']}"
+        difference = f"left out: {record_set['type']} {', '.join(invalid)}, because {problem.message}"
+        conversion.differs(name, difference, BY_HAND)
+    zone["records"] = [record_set for record_set in zone["records"] if record_set["data"]]
+    if not any(record_set["name"] == "@" and record_set["type"] == "NS" for record_set in zone["records"]):
+        zone["records"].insert(0, {"name": "@", "type": "NS", "data": [f"ns1.{zone['name']}."]})
+    return len(changed)
+
+
+def _unreadable(record_set: Body) -> Iterator[str]:
+    """The values of a record set that cannot be parsed. The problem of a set names only the first."""
+    type = type_from_text(record_set["type"])
+    for value in record_set["data"]:
+        try:
+            read_record_data(type, value, dns.name.root)
+        except Exception:  # dnspython raises errors of many classes
+            yield value
+
+
+def _leave_out_objects(problems: Mapping[str, Sequence[Problem]], sections: Sections, conversion: Conversion) -> int:
+    """Removes the objects that have problems, and all that refer to them. Returns their number."""
+    causes: dict[str, str] = {}
+    for section in list(KINDS)[1:]:
+        for body in sections[section]:
+            title = _title(section, body)
+            if cause := _cause(title, body, problems, causes):
+                causes[title] = cause
+                if section == "access_domains":
+                    part = f"its {body.get('type', 'A')} answers"
+                    conversion.differs(body["name"], f"left out: {part}, because {cause}", BY_HAND)
+                elif body in conversion.objects.get(section, ()):
+                    conversion.differs(title, f"left out, because {cause}", BY_HAND)
+        sections[section] = [body for body in sections[section] if _title(section, body) not in causes]
+    return len(causes)
+
+
+def _cause(title: str, body: Body, problems: Mapping[str, Sequence[Problem]], causes: Mapping[str, str]) -> str:
+    """Why an object must be left out: a problem of its own, or the cause of one that it refers to. May be empty."""
+    for problem in problems.get(title, ()):
+        is_access_domain = title.startswith("access_domain ")
+        return problem.message if is_access_domain else f"{title} is invalid: {problem.field} {problem.message}"
+    return next((causes[reference] for reference in _references(body) if reference in causes), "")
+
+
+def _remove_unused(sections: Sections, generated: Mapping[str, Mapping[str, Body]]) -> None:
+    """Removes the generated objects to which nothing refers."""
+    used: set[str] = set()
+    for section in reversed(KINDS):
+        optional = generated.get(section, {}) if section != "access_domains" else {}
+        bodies = sections[section]
+        sections[section] = [body for body in bodies if body["name"] not in optional or _title(section, body) in used]
+        used.update(reference for body in sections[section] for reference in _references(body))
+
+
+def _references(body: Body) -> Iterator[str]:
+    """The titles of the objects that an object refers to."""
+    for section in ("monitors", "addresses", "pools"):
+        kind = KINDS[section]
+        for reference in body.get(section, ()):
+            fields = reference if isinstance(reference, dict) else {kind: reference}
+            yield f"{kind} {fields[kind]}"
+            yield from (f"line {line}" for line in fields.get("lines", ()))
