@@ -1,4 +1,4 @@
-"""Writes docs/reference from the code: configuration, API routes, commands, lines, reasons and limits."""
+"""Writes docs/reference from the code: configuration, API routes, commands, lines, reasons, limits and imports."""
 
 from __future__ import annotations
 
@@ -24,6 +24,8 @@ from trunkline.documents.kinds import SECTIONS
 from trunkline.documents.monitors.monitor import PROTOCOLS, Monitor
 from trunkline.lines.catalogue import ALIASES, DEFAULT, Category, Line, catalogue
 from trunkline.lines.embedded import embedded
+from trunkline.providers import providers
+from trunkline.providers.settings import ANY_VALUE
 from trunkline.reasons.english import TEMPLATES
 from trunkline.reasons.english_errors import ERRORS
 from trunkline.reasons.english_file_problems import FILE_PROBLEMS
@@ -54,6 +56,8 @@ of the carrier."""
 ABOUT_PROBLEMS = """An error of the API has `reasons`: one for each of its `problems`, in the same order, or one for its
 `message`. Plans and results have `warning_reasons` for their `warnings`. A parameter `remedy` is a reason too; it takes
 the place of the remedy in the table."""
+WITHOUT_EFFECT = """These settings do not change answers, or not while they have the given value. Every other setting
+that [`trunkline import`](../move-a-zone.md) does not convert is listed in its messages."""
 OWN_OPTIONS = ("serve", "agent", "console", "check")
 """Commands that have only some of the options that all others share."""
 COMMON_OF_SCENARIOS = "Every scenario has these options, except that `custom` has none about health checks and pools:"
@@ -67,12 +71,28 @@ def main() -> None:
         "documents": documents(),
         "api": api(),
         "command-line": command_line(),
+        "import": settings_without_effect(),
         "lines": lines(),
         "reasons": reasons(),
         "sizes": limits(),
     }
     for name, text in pages.items():
         (REFERENCE / f"{name}.md").write_text("\n".join([HEADER, *text]).rstrip() + "\n")
+
+
+def settings_without_effect() -> Iterator[str]:
+    """For each provider, the settings that `trunkline import` neither converts nor lists."""
+    yield "# Settings that an import passes over\n"
+    yield f"{WITHOUT_EFFECT}\n"
+    for provider in providers().values():
+        yield f"## {provider.title} (`{provider.name}`)\n"
+        keys_by_values: dict[str, list[str]] = {}
+        for key, values in provider.no_effect.items():
+            shown_values = "any" if values is ANY_VALUE else ", ".join(f"`{value!r}`" for value in values)
+            keys_by_values.setdefault(shown_values, []).append(f"`{key}`")
+        yield "| settings | value |\n|---|---|"
+        yield from (f"| {', '.join(keys)} | {values} |" for values, keys in keys_by_values.items())
+        yield ""
 
 
 def documents() -> Iterator[str]:
