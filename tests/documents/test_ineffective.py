@@ -13,6 +13,7 @@ from trunkline.documents.warn import warn
 
 MEMBERS: list[Document] = [
     monitor("web"), address("a", monitors=["web"]), address("b"), pool("P", ["a"]), pool("Q", ["a"]),
+    pool("Unchecked", ["b"]),
 ]  # fmt: skip
 HOME = {"pool": "P", "lines": ["default"]}
 MOBILE = {"pool": "P", "lines": ["mobile"]}
@@ -35,6 +36,8 @@ WITHOUT: dict[str, tuple[Document, str]] = {
     "events": (domain(pools=["P"], alert_events=["addr_alert"]), "alert_events: alert_mode global ignores"),
     "a standby that never serves": (pool("P", ["b", "a"], policy="sequence"),
      "addresses: b has no monitors, so it always counts as up, and a will never be used (add monitors to b)"),
+    "a standby pool that never serves": (domain(pools=["Unchecked", "P"], policy="sequence"),
+     "pools: no address of the pool Unchecked has a monitor, so it always counts as up, and P will never be used"),
     "a status without manual mode": (address("a", manual_status="unavailable"), "manual_status: it only applies"),
     "a brake without a limit": (Settings.model_validate({"brake": {"window": 9}}), "brake.window: it has no"),
 }  # fmt: skip
@@ -46,6 +49,7 @@ WITH: dict[str, Document] = {
     "sequence_mode": domain(pools=["P"], policy="sequence", sequence_mode="non_preemptive"),
     "wider lines": near(HOME, parent_lines=True),
     "records for the worst case": domain(pools=["P"], all_down="records", all_down_records=["192.0.2.9"]),
+    "a standby pool": domain(pools=["P", "Unchecked"], policy="sequence"),
     "a standby": pool("P", ["a", "b"], policy="sequence"),
     "a status in manual mode": address("a", mode="manual", manual_status="unavailable"),
     "a brake": Settings.model_validate({"brake": {"window": 9, "per_cent": 10}}),

@@ -132,6 +132,8 @@ def _warnings_of_steering(domain: SteeringSettings, config: Config) -> FieldProb
         yield FieldProblem("all_down_records", Reason("all_down_records_ignored", all_down=domain.all_down))
     if domain.sticky:
         yield from _warnings_of_random_pools(pools)
+    if find_policy(domain.policy).keeps_active:
+        yield from _warnings_of_standby_pools(domain, config)
     yield from _warnings_of_alerts(domain)
     address_names = (ref.address for pool in pools if pool.enabled for ref in pool.addresses)
     if domain.enabled and not any(config.addresses[name].enabled for name in address_names):
@@ -241,11 +243,32 @@ def _warnings_of_missing_lines(field: str, members: Sequence[Share]) -> FieldPro
 
 def _warnings_of_standbys(pool: Pool, config: Config) -> FieldProblems:
     """Warns about standbys that are never used, because an earlier address has no monitor and so is never down."""
-    references = sorted(pool.addresses, key=lambda ref: ref.serial)
-    addresses = [config.addresses[ref.address] for ref in references]
-    enabled = [address for address in addresses if address.enabled]
-    for index, address in enumerate(enabled[:-1]):
-        if address.mode == "auto" and not address.monitors:
-            standbys = tuple(standby.name for standby in enabled[index + 1 :])
+    addresses = _enabled_addresses(pool, config)
+    for index, address in enumerate(addresses[:-1]):
+        if _is_always_up(address):
+            standbys = tuple(standby.name for standby in addresses[index + 1 :])
             yield FieldProblem("addresses", Reason("standbys_never_used", name=address.name, standbys=standbys))
             return
+
+
+def _warnings_of_standby_pools(domain: SteeringSettings, config: Config) -> FieldProblems:
+    """Warns about standby pools that are never used, because no address of an earlier pool has a monitor."""
+    references = sorted(domain.pools, key=lambda ref: ref.serial)
+    pools = [config.pools[ref.pool] for ref in references]
+    serving = [pool for pool in pools if pool.enabled and _enabled_addresses(pool, config)]
+    for index, pool in enumerate(serving[:-1]):
+        if all(map(_is_always_up, _enabled_addresses(pool, config))):
+            standbys = tuple(standby.name for standby in serving[index + 1 :])
+            yield FieldProblem("pools", Reason("standby_pools_never_used", name=pool.name, standbys=standbys))
+            return
+
+
+def _enabled_addresses(pool: Pool, config: Config) -> list[Address]:
+    """The enabled addresses of a pool, ordered by serial."""
+    references = sorted(pool.addresses, key=lambda ref: ref.serial)
+    addresses = [config.addresses[ref.address] for ref in references]
+    return [address for address in addresses if address.enabled]
+
+
+def _is_always_up(address: Address) -> bool:
+    return address.mode == "auto" and not address.monitors

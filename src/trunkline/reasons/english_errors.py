@@ -60,6 +60,8 @@ ERRORS: Mapping[str, str] = {
     "down | add lines, such as default",
     "standbys_never_used": "{name} has no monitors, so it always counts as up, and {standbys:, } will never be used | "
     "add monitors to {name}",
+    "standby_pools_never_used": "no address of the pool {name} has a monitor, so it always counts as up, and "
+    "{standbys:, } will never be used | add monitors to its addresses",
     "manual_status_ignored": "it only applies in manual mode, so the address is used | use mode manual, or enabled "
     "false",
     "first_node_missing": "there is no node {name}, so no change waits for it | `trunkline show nodes` lists the names",

@@ -36,6 +36,8 @@ ERRORS = {
     "all_down_records_ignored": "all_down 为 {all_down}，因此不使用这些记录 | 请将 all_down 设为 records，或删去这些记录",
     "member_without_lines": "未设置线路的成员，仅在用户线路和全局默认线路的成员都不可用时使用 | 请设置线路，例如 default",
     "standbys_never_used": "{name} 没有监控，始终视为可用，因此不会切换到 {standbys:、} | 请为 {name} 添加监控",
+    "standby_pools_never_used": "地址池 {name} 的地址都没有监控，始终视为可用，因此不会切换到 {standbys:、} | "
+    "请为其中的地址添加监控",
     "manual_status_ignored": "仅在手动模式下有效，因此该地址仍会使用 | 请将 mode 设为 manual，或停用该地址",
     "first_node_missing": "没有节点 {name}，因此变更不会等待该节点 | 可用 `trunkline show nodes` 列出节点名称",
     "window_ignored": "未设置 per_cent 时切换保护不生效 | 请同时设置 brake.per_cent",
