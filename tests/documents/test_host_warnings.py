@@ -86,7 +86,8 @@ CASES: dict[str, tuple[list[Document], list[str]]] = {
         ["the MX of example.com and of 2 other names points"],
     ),
     "a CNAME after a failover": (
-        [zone(MX), domain("mail.example.com", ["Four", "Names"], policy="sequence")], ["Names will never be used", "pools.1.pool: it can answer"],
+        [zone(MX), domain("mail.example.com", ["Four", "Names"], policy="sequence")],
+        ["Names will never be used", "pools.1.pool: it can answer"],
     ),
     "a CNAME when all is down": (
         [zone(MX), domain("*.example.com", ["Four"], all_down="records", all_down_records=["relay.example.net"])],
