@@ -18,6 +18,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.contact_group import Channel, ContactGroup, Event
 from trunkline.documents.pool import Override
 from trunkline.documents.settings import AlertSettings, Settings
+from trunkline.documents.silence import Silence
 from trunkline.health.address_status import tasks_of
 from trunkline.health.availability import Availability
 from trunkline.health.events import AlertReasons
@@ -56,7 +57,8 @@ class Site:
 
     def step(self, state: str) -> list[Alert]:
         """After a second, or `+seconds`: `a` is down, `a/http` fails one monitor, `~a` is drained, `!a` with alerts,
-        `a@mobile` is down for that line, `-a` is disabled. `restart`: a new process takes over before."""
+        `a@mobile` is down for that line, `-a` is disabled, `?a` is silenced. `restart`: a new process takes over
+        before."""
         words = state.split()
         if "restart" in words:
             self.gate = Gate()
@@ -70,7 +72,8 @@ class Site:
         disabled = [
             self.config.addresses[word[1:]].model_copy(update={"enabled": False}) for word in words if word[0] == "-"
         ]
-        config = self.config.changed([*drains, *disabled], (), 2)
+        silences = [Silence(name=word[1:], reason="known", expires=9e9) for word in words if word[0] == "?"]
+        config = self.config.changed([*drains, *disabled, *silences], (), 2)
         verdicts = {
             task: replace(UNKNOWN, state=TaskState.ALERT if fails else TaskState.OK, reason=text("seen"))
             for address in config.addresses.values()
@@ -100,6 +103,15 @@ NONE = ": no working server for 2 access domains"
 
 STORIES = {
     "a failover is one message, not one more for the pool": ("a,", ["a is down", "a is up again"]),
+    "a silenced failure and its recovery": ("?a,?a a,?a,", []),
+    "a silenced server flaps": ("?a a,?a,?a a,?a,?a a,?a,+600", []),
+    "a silenced server is degraded": ("?a a/http,?a a/http +60", []),
+    "a silenced server is down for one line": ("?a a@mobile,?a a@mobile +60", []),
+    "a failure outlasts its silence": ("?a a,a,", ["a is down", "a is up again"]),
+    "a known failure outlasts its silence": ("a,?a a,a", ["a is down", "a is down"]),
+    "a known failure ends during its silence": ("a,?a a,?a,", ["a is down", "a is up again"]),
+    "the last server is silenced": ("?a ?b a,?a ?b a b", [f"b is down{NONE}"]),
+    "the other server is silenced": ("?a a,?a a b", [f"b is down{NONE}"]),
     "the last server": ("a,a b", ["a is down", f"b is down{NONE}"]),
     "two at once": ("a b", [f"a is down{NONE} (+1 more)"]),
     "one of two monitors": ("a/http,a/http +60,", ["a is degraded", "a is up again"]),
@@ -213,6 +225,7 @@ def test_the_access_domains_of_a_pool_are_read_once_for_all_its_addresses() -> N
 
 def test_what_is_not_sent_is_logged_with_the_reason() -> None:
     assert [(str(alert.not_sent), alert.groups) for alert in Site().step("~a")] == [("planned maintenance", ())]
+    assert {(str(alert.not_sent), alert.groups) for alert in Site().step("?a a")} == {("it is silenced", ())}
 
 
 def test_times_within_the_text_are_local_too() -> None:

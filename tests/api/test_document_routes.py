@@ -16,6 +16,7 @@ from trunkline.documents.line import CustomLine
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Settings
+from trunkline.documents.silence import Silence
 from trunkline.errors import NotFound
 from trunkline.results.documents import RecordedChange
 
@@ -27,6 +28,7 @@ OF_EACH_KIND: list[Document] = [
     domain(pools=["Global pool"]),
     CustomLine(name="office", networks=("10.9.0.0/16",)),
     override("server", "down"),
+    Silence(name="server", reason="known", expires=4e9),
     Maintenance(name="server", reason="disks", starts="2999-01-01T02:00:00+08:00", ends="2999-01-01T04:00:00+08:00"),
     Location(name="here"),
     ContactGroup.model_validate({"name": "on-call", "channels": [{"url": "json://127.0.0.1:1/"}]}),

@@ -14,8 +14,12 @@ from trunkline.documents.contact_group import Channel, ContactGroup
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.pool import Override
 from trunkline.documents.settings import AlertSettings, Settings
+from trunkline.documents.silence import Silence
+from trunkline.store.document_codec import edit_of
 
 pytestmark = pytest.mark.anyio
+
+DAY = 86_400
 
 
 def planned(starts: float, ends: float) -> Maintenance:
@@ -31,6 +35,58 @@ async def test_maintenance_drains_from_its_start_to_its_end(tmp_path: Path) -> N
         assert (drain.state, drain.expires) == ("drain", pytest.approx(starts + 3600, abs=0.01))
         assert drain.since >= starts - 0.01
         assert not harness.node.config.maintenance
+
+
+def nightly(starts: float) -> Maintenance:
+    """A series whose first occurrence was ten days before `starts`."""
+    first = round(starts) - 10 * DAY
+    times = {"starts": first, "ends": first + 3600, "repeat": "daily", "time_zone": "UTC"}
+    return Maintenance.model_validate({"name": "left", "reason": "backup", **times})
+
+
+async def test_an_ended_occurrence_stays_ended_and_the_series_continues(tmp_path: Path) -> None:
+    starts = round(time.time()) - 60
+    async with healthy(NodeHarness(tmp_path)) as harness:
+        node = harness.node
+        await put(node, nightly(starts), by=ANN, why="")
+        await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
+        assert node.config.overrides["left"].expires == starts + 3600
+        await undo(node, node.config.revisions["override", "left"])
+        applied_again = await put(node, nightly(starts), by=ANN, why="")
+        assert applied_again.documents == ()
+        assert not node.config.overrides
+        assert node.config.maintenance["left"].upcoming == (starts + DAY, starts + DAY + 3600)
+
+
+@pytest.mark.parametrize(("late_by", "is_drained"), [(60, True), (7200, False)])
+async def test_a_node_that_was_down_for_days_runs_only_the_present_occurrence(
+    tmp_path: Path, late_by: int, is_drained: bool
+) -> None:
+    starts = round(time.time()) - late_by
+    async with healthy(NodeHarness(tmp_path)) as harness:
+        node = harness.node
+        await node.documents.write_unchecked([edit_of(nightly(starts))], "as stored ten days ago")
+        await wait_until(lambda: any(planned.next_start for planned in node.config.maintenance.values()))
+        assert node.config.maintenance["left"].upcoming.starts == starts + DAY
+        assert bool(node.config.overrides) == is_drained
+
+
+async def test_a_silence_changes_no_answer_and_ends_with_an_alert(tmp_path: Path) -> None:
+    async with Webhook().serving() as hook, healthy(NodeHarness(tmp_path)) as harness:
+        node = harness.node
+        group = ContactGroup(name="ops", channels=(Channel(url=hook.url),))
+        await harness.put(group, Settings(alert_groups=("ops",)))
+        await put(node, Silence(name="left", reason="bad disk", expires=time.time() + 3600), by=ANN, why="")
+        assert harness.query("one.example.com") == {"192.0.2.1"}
+        harness.prober.set_result("192.0.2.1", DOWN)
+        await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
+        assert "by ann: bad disk" in node.published.availability.addresses["left"].because
+        await put(node, Silence(name="left", reason="bad disk", expires=time.time() + 1.5), by=ANN, why="")
+        await wait_until(hook.got.qsize)
+        assert not node.config.silences
+    posted = hook.got.get_nowait()
+    assert posted["title"] == "trunkline: left is down"
+    assert "silenced" not in posted["message"]
 
 
 async def test_undo_of_its_start_ends_maintenance(tmp_path: Path) -> None:

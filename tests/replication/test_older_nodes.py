@@ -112,6 +112,9 @@ async def join(harness: NodeHarness, *documents: Document) -> None:
     await harness.node.write([edit_of(document) for document in (*nodes, *documents)], "a test")
 
 
+PLANNED = {"name": "a", "reason": "disks", "starts": "2030-01-01T00:00Z", "ends": "2030-01-02T00:00Z"}
+
+
 @pytest.mark.parametrize(
     ("version", "kind", "fields", "message"),
     [
@@ -121,12 +124,9 @@ async def join(harness: NodeHarness, *documents: Document) -> None:
         ("0.2.0.dev0", "pool", {"name": "P", "policy": "fastest"}, ""),
         ("0.1.0", "pool", {"name": "P", "policy": "fastest"}, 'policy: the value "fastest" is not accepted'),
         ("0.1.0", "serial_skip", {"skipped": 1}, ""),
-        (
-            "0.1.0",
-            "maintenance",
-            {"name": "a", "reason": "disks", "starts": "2030-01-01T00:00Z", "ends": "2030-01-02T00:00Z"},
-            "which would ignore this object",
-        ),
+        ("0.1.0", "maintenance", PLANNED, "which would ignore this object"),
+        ("0.2.0.dev0", "maintenance", PLANNED, ""),
+        ("0.2.0.dev0", "silence", {"name": "a", "reason": "known", "expires": 4e9}, "which would ignore this object"),
         (None, "settings", {"by_line": True}, "old (no contact"),
         (None, "override", {"name": "a", "state": "drain", "reason": "disks"}, ""),
     ],
@@ -145,6 +145,16 @@ async def test_node_that_announces_nothing_reads_what_its_release_reads(
     for problem in problems:
         assert message in str(problem)
         assert "trunkline nodes remove old" in problem.remedy
+
+
+async def test_maintenance_cannot_repeat_while_an_older_node_would_refuse_it(tmp_path: Path) -> None:
+    series = KINDS["maintenance"].model_validate({**PLANNED, "repeat": "weekly", "time_zone": "UTC"})
+    async with NodeHarness(tmp_path).running() as harness:
+        members = Members(harness.node)
+        await join(harness)
+        members.note(status("old", "0.2.0.dev0"))
+        problems = members.schemas.unreadable_by_others([series])
+    assert {problem.field for problem in problems} == {"repeat", "time_zone"}
 
 
 async def test_stored_schema_counts_until_the_node_reports_another_release(tmp_path: Path) -> None:

@@ -42,6 +42,8 @@ class NodeProcess:
             client.delete("override", override["name"])
         for planned in client.list("maintenance").body:
             client.delete("maintenance", planned["name"])
+        for silence in client.list("silence").body:
+            client.delete("silence", silence["name"])
         client.apply(documents or [LAST], prune=True)
         if not documents:
             client.delete(LAST.kind, LAST.name)

@@ -9,6 +9,7 @@ from pathlib import Path
 from tests.support.processes import CLIENTS, MOBILE, SERVERS, TELECOM, UNICOM, Node, Server
 from tests.support.waiting import eventually
 from trunkline.client.line_table import run_job
+from trunkline.documents.kinds import OPERATIONS
 from trunkline.documents.reading.read import read_texts
 from trunkline.results.line_table import JobStatus
 from trunkline.results.status import AddressStatus
@@ -50,8 +51,9 @@ class Tutorial:
         with self.node.client() as client:
             if client.documents().revision == self._revision:
                 return
-            for override in client.list("override").body:
-                client.delete("override", override["name"])
+            for kind in OPERATIONS:
+                for operation in client.list(kind).body:
+                    client.delete(kind, operation["name"])
             entries = read_texts([(self.file.name, self.file.read_text())])
             client.apply((entry.document for entry in entries), prune=True)
             self._revision = client.documents().revision

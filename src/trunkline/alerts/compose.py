@@ -122,7 +122,10 @@ def _alert(change: StatusChange, users: Users, events: Events, situation: Situat
     groups = _subscribed_groups(recipient_groups, event, decision.severity, config)
     alert = Alert.of(next(_temporary_numbers), change.status.at, event, kind, key, message, groups, decision.severity)
     causes = _causing_addresses(change, events, config)
-    return replace(alert, not_sent=decision.not_sent, caused_by_addresses=causes, is_flapping=decision.is_flapping)
+    not_sent = decision.not_sent
+    if not_sent and change.is_planned and not config.silences.keys().isdisjoint(_addresses(change, config)):
+        not_sent = Reason("unsent_while_silenced")
+    return replace(alert, not_sent=not_sent, caused_by_addresses=causes, is_flapping=decision.is_flapping)
 
 
 def _causing_addresses(change: StatusChange, events: Events, config: Config) -> tuple[str, ...]:

@@ -24,8 +24,7 @@ from trunkline.control.documents.rollback import rollback
 from trunkline.control.documents.undo import undo
 from trunkline.control.roles import OPERATORS, VIEWERS, Principal, readers
 from trunkline.documents.config import Config
-from trunkline.documents.kinds import SECTIONS
-from trunkline.documents.maintenance import Maintenance
+from trunkline.documents.kinds import OPTIONAL_SECTIONS, SECTIONS
 from trunkline.documents.secrets import without_secrets
 from trunkline.node.node import Node
 from trunkline.results.documents import ApplyResult, Plan
@@ -77,8 +76,7 @@ def _encode_documents(config: Config, caller: Principal, *, secrets: bool) -> me
     """
     body = bytearray(b"{")
     for section, model in SECTIONS.items():
-        # An empty section for maintenance is left out, because earlier releases refuse sections that they do not know.
-        is_unused = model is Maintenance and not config.maintenance
+        is_unused = section in OPTIONAL_SECTIONS and not config.count(model.kind)
         if caller.role not in readers(model.kind) or is_unused:
             continue
         if body != b"{":

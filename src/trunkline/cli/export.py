@@ -13,7 +13,7 @@ import yaml
 from trunkline.cli.errors import escape_quoted, has_controls, print_error
 from trunkline.cli.session import Session, print_json
 from trunkline.client import Json, sections_of
-from trunkline.documents.kinds import SECTIONS
+from trunkline.documents.kinds import OPTIONAL_SECTIONS, SECTIONS
 from trunkline.documents.reading.read import read_data
 from trunkline.runtime.memory import gc_paused
 
@@ -30,7 +30,7 @@ def export(session: Session, without_secrets: WithoutSecrets = False) -> None:
     """
     sections = session.client.documents(secrets=not without_secrets).body
     omitted_sections = [section for section in SECTIONS if section not in sections]
-    unreadable_sections = [section for section in omitted_sections if section != "maintenance"]
+    unreadable_sections = [section for section in omitted_sections if section not in OPTIONAL_SECTIONS]
     if unreadable_sections:
         names = ", ".join(unreadable_sections)
         print_error(f"left out, because this token may not read them: {names} (apply --prune would delete them)")

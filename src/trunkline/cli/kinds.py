@@ -16,15 +16,15 @@ from trunkline.client import Client
 from trunkline.client.http import PAGE
 from trunkline.documents.access_domain import ANSWERS_WITH
 from trunkline.documents.dns_name import normalize_name
-from trunkline.documents.kinds import SECTION_OF, SECTIONS
+from trunkline.documents.kinds import OPERATIONS, SECTION_OF, SECTIONS
 from trunkline.errors import NotFound, TrunklineError
 from trunkline.reasons.shell import shell_word
 
 CAN_BE_DISABLED = ("access_domain", "pool", "address")
 """The kinds that have the field `enabled`."""
 
-NAMED_KINDS = tuple(kind for kind in SECTION_OF if kind not in ("override", "maintenance", "settings"))
-"""The kinds with names of their own. Overrides and maintenance use their address's name, and settings have none."""
+NAMED_KINDS = tuple(kind for kind in SECTION_OF if kind not in (*OPERATIONS, "settings"))
+"""The kinds with names of their own. Overrides and the like use their address's name, and settings have none."""
 
 _SPELLINGS = {
     **{kind: kind for kind in SECTION_OF},

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from datetime import datetime
 from functools import partial
 from typing import Any
 
@@ -14,6 +13,7 @@ from trunkline.cli import output
 from trunkline.cli.export import to_yaml
 from trunkline.client import Json
 from trunkline.documents.contact_group import Channel
+from trunkline.documents.maintenance import Maintenance
 from trunkline.results.checks import LocationStatus
 from trunkline.results.status import AddressStatus, DomainStatus, OverrideStatus, PoolStatus
 
@@ -162,8 +162,15 @@ def _channel_titles(bodies: Iterable[Json]) -> str:
     return ", ".join(titles)
 
 
-def _iso_time(text: str) -> str:
-    return output.format_time(datetime.fromisoformat(text).timestamp())
+def _maintenance(rows: Iterable[Json]) -> RenderableType:
+    """Planned maintenance. A series has the times of its next occurrence."""
+    result = output.table("address", "starts", "ends", "repeats", "by", "reason")
+    for row in rows:
+        planned = Maintenance.model_validate(row, extra="ignore")
+        starts, ends = map(output.format_time, planned.upcoming)
+        repeats = f"{planned.repeat}, {planned.time_zone}" if planned.repeat else ""
+        result.add_row(planned.name, starts, ends, repeats, planned.by, planned.reason)
+    return result
 
 
 def _text(value: Json) -> str:
@@ -180,8 +187,6 @@ FORMATS: Mapping[str, Callable[[Any], str | Text]] = {
     "state": output.state_text,
     "since": output.format_time,
     "expires": lambda at: output.format_time(at) if at else "",
-    "starts": _iso_time,
-    "ends": _iso_time,
     "channels": _channel_titles,
 }
 """Formatting functions by the name of a field. Other fields are shown as plain text."""
@@ -206,7 +211,7 @@ COLUMNS: Mapping[str, Mapping[str, str]] = {
         "by": "by",
         "reason": "reason",
     },
-    "maintenance": {"address": "name", "starts": "starts", "ends": "ends", "by": "by", "reason": "reason"},
+    "silence": {"address": "name", "since": "since", "until": "expires", "by": "by", "reason": "reason"},
     "contact_group": {"contact group": "name", "channels": "channels", "remark": "remark"},
 }
 """For each kind without a status: the title of each column, and the field that it shows."""
@@ -228,6 +233,7 @@ TABLES: Mapping[str, Callable[[Any], RenderableType]] = {
     "access_domain": _access_domains,
     "pool": _pools,
     "address": _addresses,
+    "maintenance": _maintenance,
     "place": _locations,
     "settings": _settings,
     **{kind: partial(_documents, columns) for kind, columns in COLUMNS.items()},

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from datetime import datetime
+from itertools import product
 
 from trunkline.console.i18n import Translator
 from trunkline.console.labels.field_names import translated_change
@@ -24,7 +25,10 @@ MAX_SHOWN = 3
 UNDOABLE = SECTION_OF.keys()
 """The kinds of documents whose changes can be undone."""
 
-TIME_FIELDS = {("override", "since"), ("override", "expires"), ("maintenance", "starts"), ("maintenance", "ends")}
+TIME_FIELDS = {
+    *product(("override", "silence"), ("since", "expires")),
+    *product(("maintenance",), ("starts", "ends", "next_start")),
+}
 """(kind, field) of the fields whose values are times."""
 
 SIGNS = {"created": "+", "changed": "~", "deleted": "−"}
@@ -33,6 +37,7 @@ CRITICAL = State("down", "cancel", "Critical")
 WARNING = State("partly", "error", "Warning")
 RESOLVED = State("ok", "check_circle", "Resolved")
 PLANNED = State("drained", "exit_to_app", "Maintenance")
+SILENCED = State("drained", "notifications_off", "Silenced")
 ANSWERS = State("unknown", "alt_route", "Answers")
 WRITE = State("unknown", "edit", "Configuration")
 
@@ -52,6 +57,8 @@ def alert(row: LoggedAlert, deliveries: Sequence[LoggedDelivery], t: Translator)
 def _alert_state(row: LoggedAlert) -> State:
     if row.not_sent and row.not_sent.code == "unsent_in_maintenance":
         return PLANNED
+    if row.not_sent and row.not_sent.code == "unsent_while_silenced":
+        return SILENCED
     if row.event not in BAD:
         return RESOLVED
     return CRITICAL if row.severity == "critical" else WARNING

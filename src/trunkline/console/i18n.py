@@ -34,6 +34,7 @@ KINDS: Mapping[str, str] = {
     "line": "Line",
     "override": "Override",
     "maintenance": "Maintenance",
+    "silence": "Silence",
     "place": "Location",
     "contact_group": "Contact group",
     "settings": "Settings",

@@ -8,12 +8,11 @@ from dataclasses import dataclass
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Key
 from trunkline.documents.index import in_order
-from trunkline.documents.kinds import SECTION_OF
+from trunkline.documents.kinds import OPERATIONS, SECTION_OF
 from trunkline.documents.line import CustomLine
-from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.monitors.monitor import Location, Monitor
 from trunkline.documents.node_documents import BrakeRelease
-from trunkline.documents.pool import Address, Override, Pool
+from trunkline.documents.pool import Address, Pool
 from trunkline.documents.settings import Settings
 from trunkline.documents.token import Role
 from trunkline.documents.zones.keys import ZoneKeys
@@ -29,8 +28,8 @@ REPLICAS = ADMINS | {Role.REPLICA}
 ALL = VIEWERS | AGENTS | REPLICAS
 
 OPERATOR_KINDS = frozenset(
-    model.kind for model in (Zone, Monitor, Address, Pool, AccessDomain, CustomLine, Override, Maintenance, Location)
-)
+    model.kind for model in (Zone, Monitor, Address, Pool, AccessDomain, CustomLine, Location)
+).union(OPERATIONS)
 """The kinds that operators may write. Two kinds are left to admins: settings, which affect the whole node, and contact
 groups, which contain secrets."""
 

@@ -31,6 +31,7 @@ from trunkline.documents.monitors.monitor import Location, Monitor
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.reference import MonitorReference, Share
 from trunkline.documents.settings import Settings
+from trunkline.documents.silence import Silence
 from trunkline.documents.zones.rules import CnameCycles, alias_loops, check_zone_rules, cname_cycles, cname_targets
 from trunkline.documents.zones.secondary_zone import zone_problems
 from trunkline.documents.zones.zone import Zone
@@ -138,6 +139,11 @@ def _problems_of(
             return [missing("name", "address", document.name, config.addresses, alternative)]
         case Maintenance() if document.name not in config.addresses:
             alternative = Reason("or_delete_maintenance", name=document.name)
+            return [missing("name", "address", document.name, config.addresses, alternative)]
+        case Maintenance() if document.time_zone and not document.zone:
+            return [FieldProblem("time_zone", Reason("unknown_time_zone", name=document.time_zone))]
+        case Silence() if document.name not in config.addresses:
+            alternative = Reason("or_end_silence", name=document.name)
             return [missing("name", "address", document.name, config.addresses, alternative)]
         case Settings():
             return _settings_problems(document, config)
@@ -300,7 +306,8 @@ def _affected(config: Config, changed: Iterable[Key] | None) -> Iterable[Documen
     for key in keys:
         if key in config.documents:
             affected.update(_neighbours(config.documents[key]))
-    affected.update((Maintenance.kind, name) for name in config.maintenance if (Address.kind, name) in keys)
+    for kind in (Maintenance.kind, Silence.kind):
+        affected.update((kind, name) for name in config.of_kind(kind) if (Address.kind, name) in keys)
     return [config.documents[key] for key in in_order(affected) if key in config.documents]
 
 

@@ -28,6 +28,7 @@ from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.monitors.monitor import Location, Monitor
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.settings import DEFAULT_SETTINGS, Settings
+from trunkline.documents.silence import Silence
 from trunkline.documents.token import Token
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.zone import Zone
@@ -44,6 +45,7 @@ _NO_DOCUMENTS: Mapping[str, Document] = MappingProxyType({})
 
 _KINDS_WITH_DEPENDENTS = (
     Override.kind,
+    Silence.kind,
     node_documents.ActiveMember.kind,
     node_documents.Ranking.kind,
     node_documents.LastGood.kind,
@@ -187,6 +189,7 @@ class Config:
     lines = _of_kind(CustomLine)
     overrides = _of_kind(Override)
     maintenance = _of_kind(Maintenance)
+    silences = _of_kind(Silence)
     tokens = _of_kind(Token)
     contact_groups = _of_kind(ContactGroup)
     location_documents = _of_kind(Location)
@@ -302,13 +305,13 @@ class Config:
     def referrers(self, kind: str, key: str) -> tuple[Key, ...]:
         """The keys of the documents that refer to the document with this kind and key.
 
-        An override, active member, ranking or last good record is treated as if the document that it is about referred
-        to it, because that document depends on it.
+        An override, silence, active member, ranking or last good record is treated as if the document that it is about
+        referred to it, because that document depends on it.
         """
         if kind in REFERRER:
             return tuple([(REFERRER[kind], name) for name in self._index.referrers[kind].get(key, ())])
         match kind:
-            case "override":
+            case "override" | "silence":
                 return (("address", key),) if key in self.addresses else ()
             case "incumbent" | "ranking":  # "incumbent" is the stored kind of ActiveMember
                 owner_kind, _, owner_key = key.partition(" ")

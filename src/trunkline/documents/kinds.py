@@ -13,6 +13,7 @@ from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.monitors.monitor import Location, Monitor
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.settings import Settings
+from trunkline.documents.silence import Silence
 from trunkline.documents.token import Token
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.zone import Zone
@@ -26,11 +27,19 @@ SECTIONS: Mapping[str, type[Document]] = {
     "lines": CustomLine,
     "overrides": Override,
     "maintenance": Maintenance,
+    "silences": Silence,
     "places": Location,
     "contact_groups": ContactGroup,
     "settings": Settings,
 }
 """Section name in files and API paths → class of its documents, in the order of exported files."""
+
+OPERATIONS = (Override.kind, Maintenance.kind, Silence.kind)
+"""The kinds with which operators act on the address of the same name for a time. They are not configuration: a rollback
+and `apply --prune` leave them alone, and they do not wait for a staged rollout."""
+
+OPTIONAL_SECTIONS = ("maintenance", "silences")
+"""The sections that an export leaves out while they are empty, because earlier releases refuse unknown sections."""
 
 _MODELS: tuple[type[Document], ...] = (
     *SECTIONS.values(),

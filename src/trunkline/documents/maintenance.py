@@ -1,8 +1,12 @@
-"""Planned maintenance of an address. At its start, it becomes an override that drains the address."""
+"""Planned maintenance of an address, once or repeated. Each occurrence becomes an override that drains the address."""
 
 from __future__ import annotations
 
-from typing import Annotated, ClassVar, Self
+from collections.abc import Iterator
+from datetime import UTC, datetime, timedelta
+from itertools import count
+from typing import Annotated, ClassVar, Literal, NamedTuple, Self
+from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from pydantic import AwareDatetime, Field, StringConstraints, model_validator
 
@@ -11,10 +15,28 @@ from trunkline.documents.pool import Override
 from trunkline.documents.reading.text_length import REASON, SHORT_TEXT
 from trunkline.reasons.reason import Reason
 
+Repeat = Literal["daily", "weekly"]
+
+PERIODS = {"daily": timedelta(days=1), "weekly": timedelta(weeks=1)}
+
+LAST_SECOND = 253_402_300_799
+"""The end of the year 9999 in UTC, the latest end of an override."""
+
+MIN_SECONDS_APART = 12 * 3600
+"""Starts that are closer together are the same occurrence. Nodes with different time zone data may disagree on a start
+by an hour, and must not run the occurrence twice."""
+
+
+class Occurrence(NamedTuple):
+    """One period of maintenance, in seconds since the epoch."""
+
+    starts: float
+    ends: float
+
 
 class Maintenance(Document):
-    """Planned work on the address of the same name. At its start, it is replaced with an override that drains the
-    address until its end."""
+    """Planned work on the address of the same name. At its start, an override drains the address until its end. It is
+    then deleted, unless it repeats."""
 
     kind: ClassVar[str] = "maintenance"
 
@@ -23,27 +45,88 @@ class Maintenance(Document):
     )
     starts: AwareDatetime = Field(description="with its time zone, such as 2030-03-01T02:00:00+08:00")
     ends: AwareDatetime = Field(description="with its time zone, such as 2030-03-01T04:00:00+08:00")
+    repeat: Repeat | None = Field(
+        None,
+        description="it starts again at the same time of day in time_zone, and lasts equally long; default: only once",
+    )
+    time_zone: Annotated[str, StringConstraints(max_length=64)] = Field(
+        "", description="needed with repeat: an IANA name, such as Europe/Berlin or UTC"
+    )
+    next_start: AwareDatetime | None = Field(
+        None, description="with repeat: the start of the next occurrence; set by the node"
+    )
     alert: bool = Field(False, description="as in an override")
     by: Annotated[str, SHORT_TEXT] = Field(
         "", description="the author, always set from the token; at most 500 characters"
     )
 
     @model_validator(mode="after")
-    def _ends_after_start(self) -> Self:
-        if self.ends <= self.starts:
+    def _has_valid_schedule(self) -> Self:
+        if self.duration <= 0:
             raise ValueError(Reason("ends_before_start"))
+        if self.repeat and not self.time_zone:
+            raise ValueError(Reason("repeat_needs_time_zone"))
+        if self.repeat and self.duration >= PERIODS[self.repeat].total_seconds():
+            raise ValueError(Reason("longer_than_period"))
+        if not self.repeat and (self.time_zone or self.next_start):
+            raise ValueError(Reason("needs_repeat"))
         return self
 
-    def drain(self, existing: Override | None, now: float) -> Override | None:
-        """The override that drains the address from now until the maintenance ends.
+    @property
+    def duration(self) -> float:
+        """The seconds that each occurrence lasts."""
+        return self.ends.timestamp() - self.starts.timestamp()
 
-        Returns None if the maintenance is over. Also returns None if the `existing` override keeps the address out for
+    @property
+    def schedule(self) -> tuple[float, float, Repeat | None, str]:
+        """The values that determine all occurrences."""
+        return self.starts.timestamp(), self.duration, self.repeat, self.time_zone
+
+    @property
+    def zone(self) -> ZoneInfo | None:
+        """The time zone; None if it is not set, or unknown on this machine."""
+        try:
+            return ZoneInfo(self.time_zone)
+        except (ValueError, OSError, ZoneInfoNotFoundError):
+            return None
+
+    @property
+    def upcoming(self) -> Occurrence:
+        """The first occurrence that has neither begun nor been skipped. It is in the past if no node was running."""
+        return self._occurrence_at((self.next_start or self.starts).timestamp())
+
+    def occurrences(self, now: float) -> Iterator[Occurrence]:
+        """The occurrences from `upcoming` on that are not over at `now`, in order."""
+        upcoming = self.upcoming
+        if upcoming.ends > now:
+            yield upcoming
+        for starts in self._repeated_starts(after=max(upcoming.starts + MIN_SECONDS_APART, now - self.duration)):
+            yield self._occurrence_at(starts)
+
+    def after(self, now: float) -> Self | None:
+        """The maintenance without the occurrences that start up to `now`; None if no occurrence is left."""
+        for occurrence in self.occurrences(now):
+            if occurrence.starts > now:
+                return self.starting_with(occurrence)
+        return None
+
+    def starting_with(self, occurrence: Occurrence) -> Self:
+        """The maintenance with this occurrence as the next one."""
+        if not self.repeat:
+            return self
+        return self.model_copy(update={"next_start": datetime.fromtimestamp(occurrence.starts, UTC)})
+
+    def drain(self, existing: Override | None, now: float) -> Override | None:
+        """The override that drains the address from now until the present occurrence ends.
+
+        Returns None if no occurrence is due. Also returns None if the `existing` override keeps the address out for
         at least as long, because the end of the maintenance must not bring back a server that is out for another
         reason.
         """
-        ends = min(self.ends.timestamp(), LAST_SECOND)
-        if ends <= now:
+        occurrence = next(self.occurrences(now), None)
+        if occurrence is None or occurrence.starts > now:
             return None
+        ends = occurrence.ends
         if existing and existing.state != "up":
             outlasts_maintenance = existing.expires is None or existing.expires >= ends
             if outlasts_maintenance:
@@ -52,6 +135,30 @@ class Maintenance(Document):
             name=self.name, state="drain", reason=self.reason, by=self.by, since=now, expires=ends, alert=self.alert
         )
 
+    def has_started(self, override: Override) -> bool:
+        """Whether the override is the drain of an occurrence of this series."""
+        is_timed_drain = override.state == "drain" and override.expires is not None
+        return bool(self.repeat) and is_timed_drain and override.reason == self.reason
 
-LAST_SECOND = 253_402_300_799
-"""The end of the year 9999 in UTC, the latest end of an override."""
+    def _occurrence_at(self, starts: float) -> Occurrence:
+        return Occurrence(starts, min(starts + self.duration, LAST_SECOND))
+
+    def _repeated_starts(self, after: float) -> Iterator[float]:
+        """The starts of a series that are later than `after`. Each is counted from the first start, so that a change
+        of the clocks affects only its own day.
+
+        A time that the clocks skip is moved forward with them, from 02:30 to 03:30. Of a time that occurs twice, the
+        first is used. A machine that lacks the time zone keeps the UTC offset of the first start.
+        """
+        if not self.repeat:
+            return
+        period = PERIODS[self.repeat]
+        periods_passed = int((after - self.starts.timestamp()) // period.total_seconds())
+        try:
+            first_start = self.starts.astimezone(self.zone or self.starts.tzinfo)
+            for number in count(max(periods_passed - 1, 1)):
+                starts = (first_start + number * period).timestamp()  # the sum keeps the time on the wall clock
+                if starts > after:
+                    yield starts
+        except OverflowError:  # the calendar ends with the year 9999
+            return

@@ -17,6 +17,7 @@ from trunkline.documents.node_documents import ActiveMember, FoundLines, LastGoo
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.settings import Settings
+from trunkline.documents.silence import Silence
 from trunkline.documents.token import Token
 
 _REFERRERS: Mapping[str, Mapping[str, str]] = {
@@ -25,6 +26,7 @@ _REFERRERS: Mapping[str, Mapping[str, str]] = {
         LastGood.kind: "addresses",
         Override.kind: "name",
         Maintenance.kind: "name",
+        Silence.kind: "name",
     },
     Pool.kind: {AccessDomain.kind: "pools.pool"},
     Monitor.kind: {Address.kind: "monitors.monitor"},

@@ -8,12 +8,12 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from trunkline.documents.config import Config, Key, differences
-from trunkline.documents.kinds import SECTION_OF
-from trunkline.documents.maintenance import Maintenance
+from trunkline.documents.kinds import OPERATIONS, SECTION_OF
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.node_documents import ActiveMember, KeptSerial, LastGood, Ranking, ZoneDeletion
 from trunkline.documents.pool import Override
 from trunkline.documents.settings import Settings
+from trunkline.documents.silence import Silence
 
 
 def applies_later(config: Config, node: str) -> bool:
@@ -23,9 +23,9 @@ def applies_later(config: Config, node: str) -> bool:
 
 
 def is_staged(kind: str) -> bool:
-    """Whether changes of this kind wait for the first nodes. Overrides, maintenance, tokens and the documents that
-    nodes write take effect at once."""
-    return kind in SECTION_OF and kind not in (Override.kind, Maintenance.kind)
+    """Whether changes of this kind wait for the first nodes. Overrides, maintenance, silences, tokens and the documents
+    that nodes write take effect at once."""
+    return kind in SECTION_OF and kind not in OPERATIONS
 
 
 def staged_changes(before: Config, after: Config) -> set[Key]:
@@ -61,7 +61,7 @@ def delayed(keys: Collection[Key], answered: Config, newest: Config) -> set[Key]
     changes_rankings = any(kind in (Location.kind, Settings.kind) for kind, _ in staged)
 
     def waits(kind: str, name: str) -> bool:
-        if kind == Override.kind:
+        if kind in (Override.kind, Silence.kind):
             return name in answered.addresses and name not in newest.addresses
         if kind in (ZoneDeletion.kind, KeptSerial.kind):
             return bool(staged)

@@ -9,6 +9,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.host import TYPE_OF_POOL
 from trunkline.documents.pool import Address, Override
 from trunkline.documents.reference import MonitorReference
+from trunkline.documents.silence import Silence
 from trunkline.health.host_status import flattened_health
 from trunkline.health.observation import Task
 from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
@@ -97,6 +98,8 @@ def address_status(
         checked_status = _checked_status(address, tasks_of(address, config), verdicts)
     else:
         checked_status = UNMONITORED_ADDRESS
+    if silence := config.silences.get(address.name):
+        checked_status = _as_silenced(checked_status, silence)
     if address.enabled and address.mode == "auto" and address.name not in config.overrides:
         return checked_status
     return _as_set_by_operator(address, config, checked_status)
@@ -117,6 +120,14 @@ def _checked_status(address: Address, tasks: Sequence[Task], verdicts: Verdicts)
 
     split = split_status(verdicts_by_line, status_on)
     return split if split.lines else status
+
+
+def _as_silenced(checked: Status, silence: Silence) -> Status:
+    """Adds the silence to the reason of a failure, so that whatever shows the failure shows the silence too."""
+    if checked.health not in (Health.OK_ALERT, Health.EXCEPTIONAL) and not (checked.lines or checked.fails_somewhere):
+        return checked
+    reason = Reason("silenced", cause=checked.reason, at=silence.expires, by=silence.by or None, why=silence.reason)
+    return replace(checked, reason=reason)
 
 
 def _as_set_by_operator(address: Address, config: Config, checked: Status) -> Status:

@@ -50,7 +50,7 @@ class StatusRecord:
     """Whether the brake holds this address, so that answers use an earlier status."""
     at: float = field(default=0.0, compare=False)
     planned: bool = False
-    """Whether the status is due to maintenance; see `in_maintenance`."""
+    """Whether the status is due to maintenance, or silenced; see `in_maintenance`."""
     lines: ByLine[Status] = field(default=(), compare=False)
     """The status for each line, as in `Status`. Comparisons ignore this field too."""
 
@@ -201,17 +201,22 @@ def is_degraded(kind: Subject, status: StatusRecord) -> bool:
 
 
 def in_maintenance(kind: Subject, key: str, config: Config, availability: Availability) -> bool:
-    """Whether an address is drained without alerts, or a pool is unavailable only because of such addresses."""
+    """Whether an address is silenced or drained without alerts, or a pool is unavailable only because of such
+    addresses."""
     if kind == "address":
         override = config.overrides.get(key)
-        return override is not None and override.state == "drain" and not override.alert
-    if not config.overrides or availability.pools[key].available:
+        return key in config.silences or (override is not None and override.state == "drain" and not override.alert)
+    if not (config.overrides or config.silences):
         return False
     pool = config.pools[key]
+    status = availability.pools[key]
+    has_silenced_lines = status.is_split and any(ref.address in config.silences for ref in pool.addresses)
+    if status.available and not has_silenced_lines:
+        return False
     counted = [ref.address for ref in pool.addresses if config.addresses[ref.address].enabled]
-    drained = {name for name in counted if in_maintenance("address", name, config, availability)}
-    up = [name for name in counted if name in drained or availability.addresses[name].available]
-    return bool(drained) and pool.judgement.met(len(up), len(counted))
+    muted = {name for name in counted if in_maintenance("address", name, config, availability)}
+    up = [name for name in counted if name in muted or availability.addresses[name].available]
+    return bool(muted) and pool.judgement.met(len(up), len(counted))
 
 
 def recipients(event: Event, users: Users, config: Config) -> tuple[str, ...]:

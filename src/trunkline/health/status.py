@@ -84,7 +84,7 @@ class Status:
     @property
     def fails_somewhere(self) -> bool:
         """Whether some locations find it down, but too few for a verdict."""
-        return self.reason.code in ("failing_at", "monitor_result") and "failing_at" in self.reason.codes
+        return self.reason.code in ("failing_at", "monitor_result", "silenced") and "failing_at" in self.reason.codes
 
     @property
     def is_disabled(self) -> bool:

@@ -50,7 +50,7 @@ from trunkline.node.loops.host_problems import HostProblems
 from trunkline.node.loops.location_lines import LocationLines
 from trunkline.node.loops.loop import Loop, Trigger
 from trunkline.node.loops.overload import LostQueryWatch, OverloadWatch, lost_queries
-from trunkline.node.loops.overrides import MaintenanceStarts, OverrideEnds
+from trunkline.node.loops.overrides import MaintenanceStarts, OverrideEnds, SilenceEnds
 from trunkline.node.loops.proxy_drops import ProxyDropWatch
 from trunkline.node.loops.rankings import Rankings
 from trunkline.node.loops.retention import Retention
@@ -214,6 +214,7 @@ class Node:
         return (
             self._active_members,
             OverrideEnds(self.documents),
+            SilenceEnds(self.documents),
             MaintenanceStarts(self.documents),
             self.location_lines,
             self.rankings,

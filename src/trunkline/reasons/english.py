@@ -95,6 +95,7 @@ TEMPLATES: Mapping[str, str] = {
     "monitor_result": "{monitor}: {cause}",
     "judgement_met": "{cause}; {judgement} is still met",
     "forced": "forced {state}[ by {by}]: {why}[; checks fail ({cause})]",
+    "silenced": "{cause}; silenced until {at}[ by {by}]: {why}",
     "draining": "draining[ since {at}][ by {by}]: {why}[; checks fail ({cause})]",
     "manual": "set {status} manually[; checks fail ({cause})]",
     "no_enabled_address": "no enabled address",

@@ -20,6 +20,7 @@ from trunkline.documents.dns_name import text_to_wire
 from trunkline.documents.endpoint import endpoint_type
 from trunkline.documents.node_documents import ActiveMember, LastGood, Ranking
 from trunkline.documents.pool import Override
+from trunkline.documents.silence import Silence
 from trunkline.documents.zones.zone import Zone
 from trunkline.health.address_status import address_status
 from trunkline.health.availability import Availability, pool_status
@@ -45,7 +46,7 @@ _CLASS_IN = 1
 MADE_BY_SIGNING = frozenset({RdataType.DNSKEY, RdataType.CDS, RdataType.CDNSKEY})
 """Apex records that signing adds. The copy is unsigned, so it omits them."""
 
-_NOT_COPIED = (Override.kind, ActiveMember.kind, Ranking.kind, LastGood.kind)
+_NOT_COPIED = (Override.kind, Silence.kind, ActiveMember.kind, Ranking.kind, LastGood.kind)
 """Documents that describe the current state."""
 
 

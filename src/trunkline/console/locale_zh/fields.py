@@ -24,6 +24,9 @@ FIELDS = {
     "starts": "开始时间",
     "expires": "结束时间",
     "ends": "结束时间",
+    "repeat": "重复",
+    "time_zone": "时区",
+    "next_start": "下次开始时间",
     "alert": "期间仍发送告警",
     # Lines, locations and contact groups
     "networks": "网段",

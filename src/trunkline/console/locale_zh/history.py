@@ -72,6 +72,8 @@ WORDS = {
     "Rolled back to revision {n}.": "已回滚到配置版本 {n}。",
     "Override": "强制状态",
     "Maintenance": "维护",
+    "Silence": "静默",
+    "Silenced": "已静默",
     "Location": "探测点",
     "Active member": "当前成员",
     "Last available addresses": "最后可用地址",

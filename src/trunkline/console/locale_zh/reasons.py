@@ -24,6 +24,7 @@ CERTIFICATE_ERRORS = {
 """The most common messages of OpenSSL about certificates."""
 
 AUTOMATIC_CHANGE_REASONS = {
+    "the silence expired": "静默已到期",
     "the override expired": "强制状态已到期",
     "planned maintenance starts": "计划内维护开始",
     "failover drill": "故障切换演练",
@@ -132,6 +133,7 @@ REASONS = {
     "monitor_result": "{monitor}：{cause}",
     "judgement_met": "{cause}；仍满足 {judgement}",
     "forced": "[由 {by} ]强制{state}：{why}[；检查失败（{cause}）]",
+    "silenced": "{cause}；已[由 {by} ]静默至 {at}：{why}",
     "draining": "[自 {at} 起][由 {by} ]排空：{why}[；检查失败（{cause}）]",
     "manual": "手动设为 {status}[；检查失败（{cause}）]",
     "no_enabled_address": "没有已启用的地址",

@@ -15,10 +15,10 @@ from trunkline.control.roles import name_documents
 from trunkline.documents.config import Config, Key
 from trunkline.documents.dns_name import normalize_name, parse_name
 from trunkline.documents.document import Document
-from trunkline.documents.kinds import SECTION_OF
-from trunkline.documents.maintenance import Maintenance
+from trunkline.documents.kinds import OPERATIONS, SECTION_OF
 from trunkline.documents.pool import Address, Override
 from trunkline.documents.secrets import with_stored_secrets
+from trunkline.documents.silence import Silence
 from trunkline.documents.zones.secondary_zone import unused_records, with_records, with_stored_records
 from trunkline.documents.zones.zone import RecordSet, Zone
 from trunkline.errors import DocumentError, NotFound, Problem, StillReferenced
@@ -46,8 +46,8 @@ def delete(kind: str, name: str) -> Change:
     def derive(present: Config) -> Draft:
         require_document(present, (kind, name))
         deleted = [(kind, name)]
-        if kind == Address.kind and name in present.overrides:
-            deleted.append((Override.kind, name))  # otherwise it would apply to a future address of that name
+        if kind == Address.kind:  # its override or silence would otherwise apply to a future address of that name
+            deleted += [key for key in ((Override.kind, name), (Silence.kind, name)) if key in present.documents]
 
         def refusal(problems: Sequence[Problem]) -> StillReferenced:
             return still_referenced(present, (kind, name), _keys_with_problems(problems))
@@ -124,10 +124,10 @@ def require_document(config: Config, key: Key) -> Document:
 def belongs_in_file(key: Key) -> bool:
     """Whether a configuration file can declare the object.
 
-    It cannot declare overrides and maintenance, which are operations, nor tokens and the internal objects of nodes.
+    It cannot declare operations, such as overrides, nor tokens and the internal objects of nodes.
     """
     kind, _ = key
-    return kind in SECTION_OF and kind not in (Override.kind, Maintenance.kind)
+    return kind in SECTION_OF and kind not in OPERATIONS
 
 
 def still_referenced(config: Config, key: Key, referrers: Sequence[Key]) -> StillReferenced:

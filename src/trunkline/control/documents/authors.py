@@ -1,4 +1,4 @@
-"""Fills in who set an override or a maintenance. The node does that itself, and ignores the author in a request."""
+"""Fills in who set an override, a maintenance or a silence. The node ignores the author in a request."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.pool import Override
+from trunkline.documents.silence import Silence
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
 
@@ -14,18 +15,20 @@ def with_author(document: Document, config: Config, *, by: str, at: float) -> Do
     """The object as it is stored when the author `by` writes it at the time `at`, in seconds since the epoch.
 
     An object that is written again unchanged keeps its author, so that applying a file twice changes nothing. Raises
-    DocumentError for an override or maintenance that has already ended at that time.
+    DocumentError for an override, a maintenance or a silence that has already ended at that time.
     """
     if type(document) is Override:
         return _override_with_author(document, config.overrides.get(document.name), by, at)
     if type(document) is Maintenance:
         return _maintenance_with_author(document, config.maintenance.get(document.name), by, at)
+    if type(document) is Silence:
+        return _silence_with_author(document, config.silences.get(document.name), by, at)
     return document
 
 
 def without_author(document: Document | None) -> Document | None:
     """The object without the fields that `with_author` fills in, so that objects can be compared."""
-    if isinstance(document, Override):
+    if isinstance(document, Override | Silence):
         return document.model_copy(update={"by": "", "since": 0})
     if isinstance(document, Maintenance):
         return document.model_copy(update={"by": ""})
@@ -47,11 +50,29 @@ def _override_with_author(override: Override, stored: Override | None, author: s
     return override.model_copy(update={"by": author, "since": since or now})
 
 
+def _silence_with_author(silence: Silence, stored: Silence | None, author: str, now: float) -> Silence:
+    if silence.expires <= now:
+        raise DocumentError([Problem(f"silence {silence.name}", "expires", Reason("time_has_passed"))])
+    if stored and without_author(stored) == without_author(silence):
+        return stored
+    return silence.model_copy(update={"by": author, "since": now})
+
+
 def _maintenance_with_author(
     maintenance: Maintenance, stored: Maintenance | None, author: str, now: float
 ) -> Maintenance:
-    if maintenance.ends.timestamp() <= now:
+    """Fills in `by` and `next_start`.
+
+    A series keeps its next start as long as its schedule stays the same. So applying a file again neither brings back
+    a skipped occurrence, nor restarts one that an operator has ended.
+    """
+    if stored and maintenance.next_start in (None, stored.next_start):
+        next_start = stored.next_start if stored.schedule == maintenance.schedule else None
+        maintenance = maintenance.model_copy(update={"next_start": next_start})
+    occurrence = next(maintenance.occurrences(now), None)
+    if occurrence is None:
         raise DocumentError([Problem(f"maintenance {maintenance.name}", "ends", Reason("maintenance_over"))])
+    maintenance = maintenance.starting_with(occurrence)
     if stored and without_author(stored) == without_author(maintenance):
         return stored
     return maintenance.model_copy(update={"by": author})

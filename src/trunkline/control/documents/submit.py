@@ -25,8 +25,8 @@ from trunkline.control.documents.warnings import find_warnings, warn_of_unresolv
 from trunkline.control.roles import Principal, authorise
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
+from trunkline.documents.kinds import OPERATIONS
 from trunkline.documents.line import CustomLine
-from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.settings import Settings
@@ -49,8 +49,8 @@ PUBLISH_TIMEOUT = 10.0
 """Seconds that a change waits until the engine answers from it. The change is already stored when this wait begins."""
 
 KINDS_WRITTEN_AS_SENT = frozenset(
-    model.kind for model in (Address, Pool, AccessDomain, CustomLine, Location, Override, Maintenance, Settings)
-)
+    model.kind for model in (Address, Pool, AccessDomain, CustomLine, Location, Settings)
+).union(OPERATIONS)
 """Kinds whose objects may overwrite a newer stored version. Objects of other kinds keep parts of the stored version,
 such as secrets, so they must be derived from the newest one."""
 

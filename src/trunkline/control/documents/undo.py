@@ -19,6 +19,7 @@ from trunkline.documents.pool import Override
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.rename import RENAMABLE, RENAMED_ALONG
 from trunkline.documents.settings import DEFAULT_SETTINGS, Settings
+from trunkline.documents.silence import Silence
 from trunkline.documents.zones.secondary_zone import with_stored_records
 from trunkline.errors import DocumentError, NotFound, Problem
 from trunkline.node.node import Node
@@ -128,9 +129,10 @@ def _restore(change: StoredChange, written_at: float, present: Config) -> Docume
     """
     before, after, now = map(without_author, _versions(change, present))
     # Maintenance that has already become a drain is not restored, because it would start again at once.
-    has_started = isinstance(before, Maintenance) and after is None and before.starts.timestamp() <= written_at
-    # A deleted address is restored without its override, if the override would have expired meanwhile.
-    has_expired = isinstance(before, Override) and before.expires is not None and before.expires <= time.time()
+    has_started = isinstance(before, Maintenance) and before.upcoming.starts <= written_at
+    # A deleted address is restored without its override or silence, if that would have expired meanwhile.
+    expires = before.expires if isinstance(before, Override | Silence) else None
+    has_expired = expires is not None and expires <= time.time()
     if now == before or has_started or (has_expired and change.key not in present.addresses):
         return now
     if now == after:

@@ -1,14 +1,15 @@
-"""Ends overrides when they expire, and starts planned maintenance."""
+"""Ends overrides and silences when they expire, and starts planned maintenance."""
 
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping
-from typing import NamedTuple
+from collections.abc import Collection, Mapping
+from typing import ClassVar, NamedTuple
 
 from trunkline.documents.config import Config
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.pool import Override
+from trunkline.documents.silence import Silence
 from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, Trigger
 from trunkline.node.store_session import StoreSession
 
@@ -32,6 +33,7 @@ class OverrideEnds(Loop):
     """
 
     name = "override_ends"
+    kind: ClassVar[str] = Override.kind
     triggers = frozenset({Trigger.DOCUMENTS})
 
     def __init__(self, documents: StoreSession) -> None:
@@ -44,13 +46,13 @@ class OverrideEnds(Loop):
         """Finds the overrides that have expired, and when the next one will."""
         config = self._documents.config
         remaining = self.remaining(config, now)
-        expired = [(Override.kind, name) for name, seconds in remaining.items() if seconds <= 0]
-        change = DerivedChange(config, "the override expired", deleted=expired, is_urgent=True)
+        expired = [(self.kind, name) for name, seconds in remaining.items() if seconds <= 0]
+        change = DerivedChange(config, f"the {self.kind} expired", deleted=expired, is_urgent=True)
         return Outcome(change, due_in=_until_next(remaining))
 
     def remaining(self, config: Config, now: Now) -> Mapping[str, float]:
         """Seconds until each override with an expiry time ends. Call it after every change of documents."""
-        overrides = config.overrides.values()
+        overrides = self._expiring(config)
         arrival = _Arrival(now.monotonic, is_new=self._has_seen_documents)
         self._arrivals = {override.since: self._arrivals.get(override.since, arrival) for override in overrides}
         if config.revision:
@@ -60,6 +62,9 @@ class OverrideEnds(Loop):
             for override in overrides
             if override.expires is not None
         }
+
+    def _expiring(self, config: Config) -> Collection[Override | Silence]:
+        return config.overrides.values()
 
     def _seconds_left(self, since: float, expires: float, now: Now) -> float:
         arrival = self._arrivals[since]
@@ -75,9 +80,23 @@ class OverrideEnds(Loop):
         return min(by_duration, expires - now.earliest)
 
 
+class SilenceEnds(OverrideEnds):
+    """Deletes each silence when it expires, by the same rules as an override."""
+
+    name = "silence_ends"
+    kind = Silence.kind
+
+    def _expiring(self, config: Config) -> Collection[Override | Silence]:
+        return config.silences.values()
+
+
 class MaintenanceStarts(Loop):
-    """Replaces each planned maintenance with an override that drains the address. This happens when the start time has
-    been reached on all nodes, that is, on the clock that is furthest behind."""
+    """Turns each occurrence of planned maintenance into an override that drains the address. This happens when the
+    start time has been reached on all nodes, that is, on the clock that is furthest behind.
+
+    The same write moves a series to its next occurrence, or deletes maintenance that does not repeat. So an occurrence
+    starts only once, whichever node is first, and stays ended if an operator ends it.
+    """
 
     name = "maintenance"
     triggers = frozenset({Trigger.DOCUMENTS})
@@ -90,16 +109,19 @@ class MaintenanceStarts(Loop):
         """Finds the maintenance that starts now, and when the next one will."""
         config = self._documents.config
         clock = now.earliest or now.wall
-        remaining = {name: planned.starts.timestamp() - clock for name, planned in config.maintenance.items()}
-        starting = [name for name, seconds in remaining.items() if seconds <= 0]
-        drains = []
-        for name in starting:
-            if name not in config.addresses:
-                continue
-            if drain := config.maintenance[name].drain(config.overrides.get(name), clock):
-                drains.append(drain)
-        deleted = [(Maintenance.kind, name) for name in starting]
-        change = DerivedChange(config, "planned maintenance starts", drains, deleted, is_urgent=True)
+        remaining = {name: planned.upcoming.starts - clock for name, planned in config.maintenance.items()}
+        starting = [config.maintenance[name] for name, seconds in remaining.items() if seconds <= 0]
+        written: list[Override | Maintenance] = []
+        deleted = []
+        for planned in starting:
+            has_address = planned.name in config.addresses
+            if has_address and (drain := planned.drain(config.overrides.get(planned.name), clock)):
+                written.append(drain)
+            if has_address and (rest_of_series := planned.after(clock)):
+                written.append(rest_of_series)
+            else:
+                deleted.append((Maintenance.kind, planned.name))
+        change = DerivedChange(config, "planned maintenance starts", written, deleted, is_urgent=True)
         return Outcome(change, due_in=_until_next(remaining))
 
 

@@ -1,0 +1,27 @@
+"""Silences, with which operators stop the alerts about a known failure without changing answers."""
+
+from __future__ import annotations
+
+from typing import Annotated, ClassVar
+
+from pydantic import Field, StringConstraints
+
+from trunkline.documents.document import Document
+from trunkline.documents.pool import Seconds
+from trunkline.documents.reading.text_length import REASON, SHORT_TEXT
+
+
+class Silence(Document):
+    """Stops the alerts about the address of the same name for a time. Answers do not change, and an access domain
+    without a working server still causes an alert."""
+
+    kind: ClassVar[str] = "silence"
+
+    reason: Annotated[str, StringConstraints(min_length=1), REASON] = Field(
+        description="the reason; shown wherever a failure of the address is shown; at most 4,000 characters"
+    )
+    expires: Seconds = Field(description="seconds since the epoch, when it ends")
+    by: Annotated[str, SHORT_TEXT] = Field(
+        "", description="the author, always set from the token; at most 500 characters"
+    )
+    since: Seconds = Field(0, description="seconds since the epoch; set when it is written")
