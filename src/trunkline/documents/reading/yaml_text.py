@@ -41,7 +41,7 @@ MAX_REPEATED = 100_000
 
 _STRING_TAGS = ("!", "tag:yaml.org,2002:str")
 
-_MERGE_KEY = "<<"
+MERGE_KEY = "<<"
 
 
 def read_yaml(source: str, text: str) -> Any:
@@ -49,7 +49,7 @@ def read_yaml(source: str, text: str) -> Any:
 
     Raises DocumentError with source and line for syntax errors and exceeded limits.
     """
-    return _Builder(source, text).build()
+    return YamlBuilder(source, text).build()
 
 
 class YamlLines:
@@ -59,7 +59,7 @@ class YamlLines:
     """
 
     def __init__(self, source: str, text: str) -> None:
-        self._builder = _Builder(source, text, with_lines=True)
+        self._builder = YamlBuilder(source, text, with_lines=True)
         self._source = source
 
     def __call__(self, path: Path) -> str:
@@ -83,8 +83,8 @@ class YamlLines:
             return None
 
 
-class _Builder:
-    """Builds lists, mappings and scalars from events.
+class YamlBuilder:
+    """Builds lists, mappings and scalars from events. A subclass can read another program's dialect.
 
     If `with_lines` is set, `lines` maps the id() of each list and mapping to the line number of each index or key.
     """
@@ -116,12 +116,12 @@ class _Builder:
         if not isinstance(self._next_event(), DocumentStartEvent):
             return None
         event = self._next_event()
-        self.first_line = _line_of(event)
+        self.first_line = line_of(event)
         data = self._value(event, depth=1)
         self._next_event()  # the end of the document
         event = self._next_event()
         if isinstance(event, DocumentStartEvent):
-            raise self._error(_line_of(event), Reason("yaml_second_document"))
+            raise self._error(line_of(event), Reason("yaml_second_document"))
         return data
 
     def _value(self, event: Any, depth: int, field: str = "") -> Any:
@@ -139,7 +139,7 @@ class _Builder:
         elif event.tag:
             raise self._tag_error(event)
         elif depth > MAX_DEPTH:
-            raise self._error(_line_of(event), Reason("yaml_too_deep", limit=MAX_DEPTH))
+            raise self._error(line_of(event), Reason("yaml_too_deep", limit=MAX_DEPTH))
         elif kind is MappingStartEvent:
             value = self._mapping(event, depth)
         else:
@@ -154,7 +154,7 @@ class _Builder:
         while type(event) is not SequenceEndEvent:
             if self._with_lines:
                 index = len(values)
-                self.lines.setdefault(id(values), {})[index] = _line_of(event)
+                self.lines.setdefault(id(values), {})[index] = line_of(event)
             values.append(self._value(event, depth + 1))
             event = self._next_event()
         return values
@@ -166,15 +166,15 @@ class _Builder:
         while type(event) is not MappingEndEvent:
             key = self._key(event, depth)
             if key in key_events:
-                reason = Reason("yaml_field_twice", name=key, first=_line_of(key_events[key]))
-                raise self._error(_line_of(event), reason, field=key)
+                reason = Reason("yaml_field_twice", name=key, first=line_of(key_events[key]))
+                raise self._error(line_of(event), reason, field=key)
             key_events[key] = event
             values[key] = self._value(self._next_event(), depth + 1, key)
             event = self._next_event()
         if self._with_lines:
-            self.lines[id(values)] = {key: _line_of(event) for key, event in key_events.items()}
-        if _MERGE_KEY in values:
-            self._merge(values, _line_of(start))
+            self.lines[id(values)] = {key: line_of(event) for key, event in key_events.items()}
+        if MERGE_KEY in values:
+            self._merge(values, line_of(start))
         return values
 
     def _key(self, event: Any, depth: int) -> str:
@@ -188,7 +188,7 @@ class _Builder:
         else:
             key = self._value(event, depth + 1)
             if not isinstance(key, str):
-                raise self._error(_line_of(event), Reason("yaml_field_name"))
+                raise self._error(line_of(event), Reason("yaml_field_name"))
         return intern(key)
 
     def _checked_text(self, event: ScalarEvent, field: str = "") -> str:
@@ -198,17 +198,20 @@ class _Builder:
         """
         if _INVALID_BYTE.search(event.value):
             if field != "remark":
-                raise self._byte_error(event.value, _line_of(event))
+                raise self._byte_error(event.value, line_of(event))
             return SURROGATE.sub(_as_windows_1252, event.value.translate(_PRIVATE_USE_TO_SURROGATE))
         if event.tag and event.tag not in _STRING_TAGS:
             raise self._tag_error(event)
         return event.value
 
     def _aliased_value(self, event: AliasEvent) -> Any:
-        line = _line_of(event)
+        line = line_of(event)
         if event.anchor not in self._anchored:
             raise self._error(line, self._without_secrets(Reason("yaml_no_anchor", name=event.anchor), line))
-        value = self._anchored[event.anchor]
+        return self._repeated(self._anchored[event.anchor], line)
+
+    def _repeated(self, value: Any, line: int) -> Any:
+        """Returns a value that is used once more. Raises DocumentError if too many are."""
         self._repeated_values += _count_values(value)
         if self._repeated_values > MAX_REPEATED:
             raise self._error(line, Reason("yaml_aliases", limit=MAX_REPEATED))
@@ -216,11 +219,11 @@ class _Builder:
 
     def _merge(self, values: dict[str, Any], line: int) -> None:
         """Applies `<<: *other`, which adds the fields that `values` lacks. In a list, earlier mappings win."""
-        merged = values.pop(_MERGE_KEY)
+        merged = values.pop(MERGE_KEY)
         mappings = merged if isinstance(merged, list) else [merged]
         for mapping in mappings:
             if not isinstance(mapping, dict):
-                raise self._error(line, Reason("yaml_merge"), field=_MERGE_KEY)
+                raise self._error(line, Reason("yaml_merge"), field=MERGE_KEY)
             for key, value in mapping.items():
                 values.setdefault(key, value)
 
@@ -234,7 +237,7 @@ class _Builder:
         return self._error(line, reason)
 
     def _tag_error(self, event: Any) -> DocumentError:
-        line = _line_of(event)
+        line = line_of(event)
         return self._error(line, self._without_secrets(Reason("yaml_tag", tag=event.tag), line))
 
     def _byte_error(self, text: str, line: int) -> DocumentError:
@@ -250,7 +253,7 @@ class _Builder:
         return without_text(reason) if is_near_secret(self._text, line) else reason
 
 
-def _line_of(event: Any) -> int:
+def line_of(event: Any) -> int:
     """The line on which an event begins, counted from 1."""
     line_index: int = event.start_mark.line
     return line_index + 1
