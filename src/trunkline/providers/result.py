@@ -6,6 +6,7 @@ What a node would refuse is left out and listed, so that one name never stops th
 from __future__ import annotations
 
 import re
+import textwrap
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -36,6 +37,11 @@ KINDS = {
 }
 """The kind of the objects in each section. Objects refer only to those in earlier sections."""
 
+MAX_REPEATS = 5
+"""A text that concerns more subjects than this is printed once, with all of them."""
+
+MESSAGE_WIDTH = 120
+
 _SOURCE = "result"
 _PLACE_IN_DATA = re.compile(rf"{_SOURCE}\.(\w+)\.(\d+)")
 _RECORD_FIELD = re.compile(r"records\.(\d+)(?:\.data\.(\d+))?")
@@ -62,8 +68,7 @@ class Result:
         for title, texts_by_subject in (("differences", conversion.differences), ("notes", conversion.notes)):
             if texts_by_subject:
                 yield f"{title}:"
-            for subject, texts in texts_by_subject.items():
-                yield from (f"  {subject}  {text}" for text in texts)
+            yield from _listed(texts_by_subject)
 
     def _contents(self) -> str:
         record_set_count = sum(len(zone.records) for zone in self.config.zones.values())
@@ -144,7 +149,10 @@ def _leave_out_records(zone: Body, problems: Sequence[Problem], conversion: Conv
         data = record_set["data"]
         invalid = dict.fromkeys([data[int(field[2])], *_unreadable(record_set)] if field[2] else data)
         record_set["data"] = [value for value in data if value not in invalid]
-        name = zone["name"] if record_set["name"] == "@" else f"{record_set['name']}.{zone['name']}"
+        label = record_set["name"]
+        name = zone["name"] if label == "@" else f"{label}.{zone['name']}"
+        if label.endswith("."):
+            name = label.removesuffix(".")
         difference = f"left out: {record_set['type']} {', '.join(invalid)}, because {problem.message}"
         conversion.differs(name, difference, BY_HAND)
     zone["records"] = [record_set for record_set in zone["records"] if record_set["data"]]
@@ -206,3 +214,18 @@ def _references(body: Body) -> Iterator[str]:
             fields = reference if isinstance(reference, dict) else {kind: reference}
             yield f"{kind} {fields[kind]}"
             yield from (f"line {line}" for line in fields.get("lines", ()))
+
+
+def _listed(texts_by_subject: Mapping[str, Sequence[str]]) -> Iterator[str]:
+    """A line for each text of each subject. Frequent texts come last, so that they do not hide the others."""
+    subjects_by_text: dict[str, list[str]] = defaultdict(list)
+    for subject, texts in texts_by_subject.items():
+        for text in texts:
+            subjects_by_text[text].append(subject)
+    frequent = {text: subjects for text, subjects in subjects_by_text.items() if len(subjects) > MAX_REPEATS}
+    for subject, texts in texts_by_subject.items():
+        yield from (f"  {subject}  {text}" for text in texts if text not in frequent)
+    for text, subjects in frequent.items():
+        yield f"  {len(subjects):,} times  {text}:"
+        lines = textwrap.wrap(", ".join(subjects), MESSAGE_WIDTH, break_long_words=False, break_on_hyphens=False)
+        yield from (f"    {line}" for line in lines)

@@ -70,7 +70,7 @@ class Zones:
             zone = self.zone_of(name) or ""
             if name == zone and type == "NS" and nameservers:
                 continue
-            record_set: Body = {"name": name.removesuffix(zone).removesuffix(".") or "@", "type": type}
+            record_set: Body = {"name": _name_in_zone(name, zone), "type": type}
             if ttl is not None:
                 record_set["ttl"] = ttl
             record_set["data"] = list(data)
@@ -153,6 +153,12 @@ class Zones:
         server = Server(normalize_endpoint(target.removesuffix(".")))
         for type in free_types:
             self.steered[name, type] = _always(server, cname.ttl)
+
+
+def _name_in_zone(name: str, zone: str) -> str:
+    """The relative name. One that ends with the zone's name stays absolute, or it would look like a forgotten dot."""
+    relative = name.removesuffix(zone).removesuffix(".")
+    return f"{name}." if f".{relative}".endswith(f".{zone}") else relative or "@"
 
 
 def _always(server: Server, ttl: int | None) -> Steered:
