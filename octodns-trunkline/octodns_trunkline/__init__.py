@@ -103,7 +103,7 @@ class TrunklineProvider(BaseProvider):
                 if loss.is_minor:
                     self.log.warning("%s: %s; %s", subject, loss.setting, loss.effect)
                 else:
-                    self.supports_warn_or_except(f"{subject}: {loss.setting}", loss.effect)
+                    self.supports_warn_or_except(f"{subject}: {loss.setting}; {loss.remedy}", loss.effect)
         return super()._process_desired_zone(desired)
 
     def _manages(self, record: Any) -> bool:

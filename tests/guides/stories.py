@@ -13,6 +13,7 @@ import pytest
 import trustme
 
 from tests.guides.line_files import write_line_files
+from tests.guides.pages import ROOT
 from tests.guides.reader import STATE, Reader
 from tests.support.processes import CLIENTS, example
 
@@ -212,6 +213,17 @@ def installing(reader: Reader) -> None:
 def lines(reader: Reader) -> None:
     write_line_files(reader.folder)
     start_node(reader)
+
+
+@story
+def move_from_octodns(reader: Reader) -> None:
+    source = {"class": "octodns.provider.yaml.YamlProvider", "directory": "zones", "default_ttl": 600}
+    zones = {"example.com.": {"sources": ["files"], "targets": ["route53"]}}
+    reader.write("config.yaml", json.dumps({"providers": {"files": source}, "zones": zones}))
+    reader.write("zones/example.com.yaml", (ROOT / "tests/providers/exports/example.com.yaml").read_text())
+    reader.paste("trunkline import")
+    start_node(reader, options="--resolver 127.0.0.1:9")
+    reader.run("trunkline apply gtm.yaml")
 
 
 @story

@@ -62,8 +62,9 @@ B = "ALIAS b.example.net"
 BY_LINE = {"example.com/A": [A, B], "example.com/AAAA": [A, B]}
 DYNAMIC = {
     "pools": {"a": {"values": [{"value": "a.example.net."}]}, "b": {"values": [{"value": "b.example.net."}]}},
-    "rules": [{"pool": "b", "geos": ["AN"]}, {"pool": "a"}],
+    "rules": [{"pool": "a"}],
 }
+ABROAD = {"dynamic": DYNAMIC, "octodns": {"trunkline": {"lines": {"oversea": "b"}}}}
 
 CASES = {
     "a CNAME at the apex": (dnspod("@ CNAME a.example.net. 默认"), {APEX: "a.example.net"}),
@@ -100,7 +101,7 @@ CASES = {
         ("octodns", {"": {"type": "ALIAS", "value": "a.example.net."}, "b": {"type": "ANAME", "value": "b.test."}}),
         {APEX: "a.example.net", "b.example.com": "b.test"},
     ),
-    "a dynamic ALIAS": (("octodns", {"": {"type": "ALIAS", "value": "a.example.net.", "dynamic": DYNAMIC}}), BY_LINE),
+    "a dynamic ALIAS": (("octodns", {"": {"type": "ALIAS", "value": "a.example.net.", **ABROAD}}), BY_LINE),
     "an alias of Route 53 in octoDNS": (
         ("octodns", {"": {"type": "Route53Provider/ALIAS", "value": {"name": "a.example.net.", "type": "AAAA"}}}),
         {"example.com/AAAA": [A, A]},

@@ -282,7 +282,10 @@ def test_names_without_a_final_dot_are_absolute(node, tmp_path):
 @pytest.mark.parametrize(
     ("records", "message"),
     [
-        ({"www": _dynamic({"geos": ["NA-US-CA"]})}, "www.refused.test. A: NA-US-CA is a state or province"),
+        (
+            {"www": _dynamic({"geos": ["NA-US-CA"]})},
+            "www.refused.test. A: states and provinces have no lines (NA-US-CA)",
+        ),
         ({"www": _dynamic(healthcheck={"protocol": "UDP"})}, "a health check by UDP"),
         ({"www": _dynamic(trunkline={"lines": {"telecom": "other"}})}, "the pool other is not defined"),
         ({"www": _dynamic(trunkline={"lines": {"telekom": "near"}})}, "telekom"),
@@ -307,7 +310,7 @@ def test_without_strict_supports_the_rest_is_applied(node, tmp_path, caplog):
     _sync(node, tmp_path, records, "tolerant.test", strict_supports=False)
     assert [_addresses(node, client, "www.tolerant.test") for client in (GERMANY, USA)] == [{NEAR}, {FAR}]
     assert _addresses(node, GERMANY, "broken.tolerant.test") == {LAST_RESORT}
-    assert "its clients get the answer for NA-US" in caplog.text
+    assert "their clients get the answer for their country" in caplog.text
 
 
 def test_wildcards_long_names_and_records_for_other_targets_are_accepted(node, tmp_path):
@@ -351,6 +354,12 @@ def test_the_line_of_subnets_goes_with_its_last_rule(node, tmp_path):
     for records, networks in (({"a": old, "b": old}, {"10.2.0.0/16"}), ({"a": new, "b": old}, both), ({}, set())):
         _sync(node, tmp_path, records, "lines.test")
         assert _networks(node) & both == networks
+
+
+def test_the_subnets_of_one_record_do_not_hide_those_of_another(node, tmp_path):
+    records = {"wide": _dynamic({"subnets": ["10.5.0.0/16"]}), "narrow": _dynamic({"subnets": ["10.5.1.0/24"]})}
+    _sync(node, tmp_path, records, "nested.test")
+    assert [_addresses(node, "10.5.1.1", f"{name}.nested.test") for name in records] == [{NEAR}, {NEAR}]
 
 
 def test_a_name_changes_between_all_kinds_of_records(node, tmp_path):

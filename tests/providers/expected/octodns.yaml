@@ -9,7 +9,7 @@ zones:
     data: [ns1.example.net., ns2.example.net.]
   - type: TXT
     ttl: 3600
-    data: ['v=spf1 include:spf.example.net; -all']
+    data: ['"v=spf1 include:spf.example.net; -all"']
   - name: _sip._tcp
     type: SRV
     ttl: 600
@@ -22,46 +22,109 @@ zones:
     type: CNAME
     ttl: 3600
     data: [d1.example.net.]
+  - name: blog
+    type: CNAME
+    ttl: 300
+    data: [blogs.example.org.]
+  - name: mail
+    type: CAA
+    ttl: 3600
+    data: [0 issue "ca.example.net"]
+  - name: mail
+    type: HTTPS
+    ttl: 3600
+    data: [1 . alpn=h2]
+  - name: phone
+    type: A
+    ttl: 3600
+    data: [192.0.2.30]
 
 monitors:
-- {name: https www.example.com-d8d322cc, protocol: https, port: 443, host: www.example.com, path: /health}
+- name: https www.example.com-da87b461
+  protocol: https
+  interval: 30.0
+  port: 443
+  host: www.example.com
+  path: /health
+  status_codes: [200]
+- name: https download.example.com-ee480ce7
+  protocol: https
+  port: 443
+  host: download.example.com
+  path: /_dns
+  status_codes: [200]
 
 addresses:
-- name: 192.0.2.1-eb376aed
-  endpoint: 192.0.2.1
-  monitors: [https www.example.com-d8d322cc]
-- name: 192.0.2.2-2e9db48d
-  endpoint: 192.0.2.2
-  monitors: [https www.example.com-d8d322cc]
+- name: 192.0.2.3-559086c9
+  endpoint: 192.0.2.3
+  monitors: [https www.example.com-da87b461]
 - {name: 198.51.100.1-3e8fd276, endpoint: 198.51.100.1}
+- name: 192.0.2.1-2a3c5ff4
+  endpoint: 192.0.2.1
+  monitors: [https www.example.com-da87b461]
+- name: 192.0.2.2-c07f62af
+  endpoint: 192.0.2.2
+  monitors: [https www.example.com-da87b461]
+- name: 192.0.2.41-022f17b6
+  endpoint: 192.0.2.41
+  monitors: [https download.example.com-ee480ce7]
+- {name: 192.0.2.40-030156cd, endpoint: 192.0.2.40}
+- {name: d2.example.net-63cea0cc, endpoint: d2.example.net, flatten: true}
 
 pools:
-- name: 192.0.2.1, 192.0.2.2-86511d2c
-  policy: weight
-  addresses:
-  - {address: 192.0.2.1-eb376aed, weight: 2}
-  - 192.0.2.2-2e9db48d
+- name: 192.0.2.3-9feb841b
+  addresses: [192.0.2.3-559086c9]
 - name: 198.51.100.1-588c7408
   addresses: [198.51.100.1-3e8fd276]
+- name: 192.0.2.1, 192.0.2.2-f8653bc1
+  policy: weight
+  addresses:
+  - {address: 192.0.2.1-2a3c5ff4, weight: 2}
+  - 192.0.2.2-c07f62af
+- name: 192.0.2.41-adeffe18
+  addresses: [192.0.2.41-022f17b6]
+- name: 192.0.2.40-328fefac
+  addresses: [192.0.2.40-030156cd]
+- name: d2.example.net IPv4-fba4427f
+  addresses: [d2.example.net-63cea0cc]
 
 access_domains:
 - name: www.example.com
   enabled: true
   policy: source_nearest
   pools:
-  - pool: 192.0.2.1, 192.0.2.2-86511d2c
-    lines: [os_asia, internal, os_oceanica, subnets-of-asia]
+  - pool: 192.0.2.3-9feb841b
+    lines: [subnets-of-office-7f773831]
+  - pool: 192.0.2.1, 192.0.2.2-f8653bc1
+    lines: [os_asia, internal, os_oceanica]
   - pool: 198.51.100.1-588c7408
-    lines: [os_asia, internal, os_oceanica, subnets-of-asia, default]
+    lines: [subnets-of-office-7f773831, os_asia, internal, os_oceanica, default, mobile]
+- name: download.example.com
+  ttl: 300
+  enabled: true
+  policy: source_nearest
+  pools:
+  - pool: 192.0.2.41-adeffe18
+    lines: [os_euro]
+  - pool: 192.0.2.40-328fefac
+    lines: [os_euro, default]
+- name: assets.example.com
+  enabled: true
+  policy: sequence
+  pools: [d2.example.net IPv4-fba4427f]
 
 lines:
-- name: subnets-of-asia
+- name: subnets-of-office-7f773831
+  title: subnets of office
   networks: [203.0.113.0/24]
 
 # Messages:
-# 5 names read: 5 answer the same, 0 differ
-# written: 6 record sets, 1 access domain, 5 lines
+# 10 names read: 8 answer the same, 2 differ
+# written: 10 record sets, 3 access domains, 7 lines
+# differences:
+#   blog.example.com  clients get this server itself, and no longer Cloudflare's proxy (proxied); check that it can serve them, or point the name to a CDN
+#   download.example.com  states and provinces have no lines (NA-US-CA): their clients get the answer for their country; if they need their own answer, name their networks under `subnets`
 # notes:
-#   www.example.com  has an answer for NA-US-CA alone, which is not a line in trunkline: left out
-#   www.example.com  198.51.100.9 is set to down in octoDNS: left out
+#   example.com  records without ttl get 3,600: for another default_ttl, also name the configuration of octoDNS
 #   example.com  its NS record is ns1.example.net.: name your own name servers with --nameserver
+#   www.example.com  198.51.100.9 has `status: down`: left out

@@ -28,6 +28,9 @@ www:
         values:
           - {value: 192.0.2.1, weight: 2}
           - {value: 192.0.2.2}
+      office:
+        values:
+          - value: 192.0.2.3
       america:
         values:
           - value: 198.51.100.1
@@ -35,15 +38,41 @@ www:
           - value: 198.51.100.9
             status: down
     rules:
-      - geos: [AS, OC]
-        pool: asia
-      - geos: [NA-US-CA]
-        pool: asia
       - subnets: [203.0.113.0/24]
+        pool: office
+      - geos: [AS, OC]
         pool: asia
       - pool: america
   octodns:
     healthcheck: {host: www.example.com, path: /health, port: 443, protocol: HTTPS}
+    route53:
+      healthcheck: {measure_latency: false, request_interval: 30}
+    trunkline:
+      lines: {mobile: america}
 cdn:
   type: CNAME
   value: d1.example.net.
+assets:
+  type: Route53Provider/ALIAS
+  value: {evaluate-target-health: false, hosted-zone-id: Z2FDTNDATAQYW2, name: d2.example.net., type: A}
+blog:
+  type: CNAME
+  value: blogs.example.org
+  octodns:
+    cloudflare: {proxied: true}
+    lenient: true
+download:
+  ttl: 300
+  type: A
+  value: 192.0.2.40
+  geo:
+    EU: [192.0.2.41]
+    NA-US-CA: [192.0.2.42]
+mail:
+  - type: CAA
+    value: {flags: 0, tag: issue, value: ca.example.net}
+  - type: HTTPS
+    value: {svcparams: {alpn: [h2]}, svcpriority: 1, targetname: .}
+phone:
+  type: Route53Provider/ALIAS
+  value: {name: sip, type: A}

@@ -1,167 +1,186 @@
-"""octoDNS: the YAML files of zones, with `dynamic` records."""
+"""octoDNS: the YAML files of zones, and optionally its configuration.
+
+yaml_dialect      YAML as octoDNS reads it
+zone_files        the zone of each file, and its options in the configuration
+values            the data of each record type
+dynamic           what `dynamic` and `geo` mean; shared with the provider octodns-trunkline
+steered           reads those records
+route53_aliases   the type Route53Provider/ALIAS
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
-from pathlib import PurePath
+from collections.abc import Sequence
 from typing import Any
 
-import yaml
+from trunkline.providers.conversion import BY_HAND, Conversion, full_name
+from trunkline.providers.export import ExportFile, Provider, refused
+from trunkline.providers.octodns import route53_aliases
+from trunkline.providers.octodns.route53_aliases import Alias, Key, add_aliases, read_aliases
+from trunkline.providers.octodns.steered import is_steered, read_steering
+from trunkline.providers.octodns.values import host_name, read_values
+from trunkline.providers.octodns.yaml_dialect import read_octodns_yaml
+from trunkline.providers.octodns.zone_files import (
+    FILE_NAMES,
+    ZoneOptions,
+    is_configuration,
+    zone_of_file,
+    zone_options,
+)
+from trunkline.providers.settings import ANY_VALUE, Settings, Unusable
 
-from trunkline.documents.dns_name import normalize_name
-from trunkline.lines.catalogue import DEFAULT, country_line
-from trunkline.providers.answers import Body, Check, Group, Server, Steering, normalize_server
-from trunkline.providers.conversion import Conversion, full_name
-from trunkline.providers.export import ExportFile, Json, Provider, refused
-from trunkline.providers.naming import usable_name
-from trunkline.providers.route53 import ALIAS_TTL, CONTINENTS
+CLOUDFLARE_AUTO_TTL = 300
+"""Seconds; the TTL that Cloudflare calls automatic."""
 
-DEFAULT_TTL = 3600
-"""Seconds; the default of octoDNS."""
-
-DATA_FORMATS = {
-    "CAA": '{flags} {tag} "{value}"',
-    "DS": "{key_tag} {algorithm} {digest_type} {digest}",
-    "HTTPS": "{svcpriority} {targetname} {svcparams}",
-    "MX": "{preference} {exchange}",
-    "NAPTR": '{order} {preference} "{flags}" "{service}" "{regexp}" {replacement}',
-    "SRV": "{priority} {weight} {port} {target}",
-    "SSHFP": "{algorithm} {fingerprint_type} {fingerprint}",
-    "SVCB": "{svcpriority} {targetname} {svcparams}",
-    "TLSA": "{certificate_usage} {selector} {matching_type} {certificate_association_data}",
+NO_EFFECT = {
+    "lenient": ANY_VALUE,
+    "comment": ANY_VALUE,
+    "tags": ANY_VALUE,
+    "measure_latency": ANY_VALUE,
+    # An alias is the only answer of its name, and Route 53 returns that even if its target is unhealthy.
+    "evaluate-target-health": ANY_VALUE,
 }
-"""How values with several fields are written in zone files."""
 
 
 def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
+    configuration = None
+    contents = {}
     for file in files:
-        zone = normalize_name(PurePath(file.name).stem.rstrip("."))
-        if len(conversion.zones) == len(files) == 1:
-            (zone,) = conversion.zones
-        try:
-            names = yaml.load(file.text, Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader)) or {}
-        except yaml.YAMLError as error:
-            raise refused(file, f"not YAML: {' '.join(str(error).split())}") from None
-        if not isinstance(names, dict) or "." not in zone:
-            remedy = "files are named after their zone, such as example.com.yaml"
-            raise refused(file, "not an octoDNS zone", remedy)
-        conversion.zones.add(zone)
-        for relative, records in names.items():
-            for record in records if isinstance(records, list) else [records]:
-                _add(full_name(str(relative), zone), zone, record, conversion)
-
-
-def _add(name: str, zone: str, record: Json, conversion: Conversion) -> None:
-    type = "ALIAS" if record["type"] == "ANAME" else str(record["type"])
-    ttl = int(record.get("ttl", DEFAULT_TTL))
-    if (record.get("octodns") or {}).get("ignored"):
-        conversion.note(name, f"its {type} record is ignored by octoDNS: left out")
-    elif "dynamic" in record and type in ("A", "AAAA", "CNAME", "ALIAS"):
-        conversion.steer(name, type, ttl, Steering([*_groups(name, record, conversion)], "source_nearest"))
-    elif type == "Route53Provider/ALIAS":
-        for alias in _as_list(record.get("values", record.get("value"))):
-            _add_route53_alias(name, zone, alias, conversion)
-    elif type == "URLFWD":
-        conversion.note(name, "is forwarded to another URL, which has no equivalent: a web server has to redirect")
-    else:
-        values = record.get("values", record.get("value"))
-        conversion.record(name, type, ttl, [_data(type, value) for value in _as_list(values)])
-
-
-def _add_route53_alias(name: str, zone: str, alias: Json, conversion: Conversion) -> None:
-    """Adds an alias for one record type. Its target is relative to the zone, unless it is a service of AWS."""
-    type = str(alias.get("type", "A"))
-    written = str(alias.get("name") or "")
-    is_absolute = written.endswith(".") or bool(alias.get("hosted-zone-id"))
-    target = normalize_name(written) if is_absolute else full_name(written, zone)
-    if type in ("A", "AAAA"):
-        conversion.steer(name, type, ALIAS_TTL, Steering([Group((Server(target).flattened(type),))]))
-    else:
-        conversion.note(name, f"its {type} records are an alias for {target}: add those of that name")
-
-
-def _data(type: str, value: Any) -> str:
-    """A value as in a zone file."""
-    if not isinstance(value, Mapping):
-        return str(value).replace("\\;", ";")
-    if type in ("HTTPS", "SVCB"):
-        parameters = value.get("svcparams") or {}
-        texts = {key: ",".join(map(str, _as_list(values))) for key, values in parameters.items()}
-        value = {**value, "svcparams": " ".join(f'{key}="{text}"' for key, text in texts.items())}
-    return DATA_FORMATS[type].format_map(value).strip()
-
-
-def _groups(name: str, record: Json, conversion: Conversion) -> Iterator[Group]:
-    """The pools in the order of the rules, each followed by its fallback pools."""
-    pools = record["dynamic"]["pools"]
-    monitors = _monitors(name, record, conversion)
-    chains: dict[str, list[str]] = {}
-    for rule in record["dynamic"]["rules"]:
-        for line in _lines(name, rule, conversion):
-            chain = chains.setdefault(line, [])
-            next_pool = rule["pool"]
-            while next_pool and next_pool not in chain:
-                chain.append(next_pool)
-                next_pool = pools[next_pool].get("fallback")
-    for pool_names, lines in _lines_by_chain(chains).items():
-        for pool in pool_names:
-            if servers := tuple(_servers(name, pools[pool], monitors, conversion)):
-                policy = "weight" if len(servers) > 1 else "round_robin"
-                yield Group(servers, tuple(lines), policy)
-
-
-def _lines_by_chain(chains: Mapping[str, list[str]]) -> dict[tuple[str, ...], list[str]]:
-    lines: dict[tuple[str, ...], list[str]] = {}
-    for line, chain in chains.items():
-        lines.setdefault(tuple(chain), []).append(line)
-    return lines
-
-
-def _servers(name: str, pool: Json, monitors: tuple[Check, ...], conversion: Conversion) -> Iterator[Server]:
-    for value in pool["values"]:
-        status = value.get("status", "obey")
-        if status == "down":
-            conversion.note(name, f"{value['value']} is set to down in octoDNS: left out")
-            continue
-        checked = () if status == "up" else monitors
-        yield normalize_server(Server(str(value["value"]), int(value.get("weight", 1)), checked))
-
-
-def _lines(name: str, rule: Json, conversion: Conversion) -> Iterator[str]:
-    if subnets := rule.get("subnets"):
-        code = usable_name(f"subnets-of-{rule['pool']}").lower().replace(" ", "-").replace(".", "-")
-        conversion.lines.setdefault(code, {"name": code, "networks": [*subnets]})
-        yield code
-    for geo in rule.get("geos") or ():
-        continent, _, country = str(geo).partition("-")
-        if "-" in country:
-            conversion.note(name, f"has an answer for {geo} alone, which is not a line in trunkline: left out")
+        parsed = read_octodns_yaml(file)
+        for place, note in parsed.notes:
+            conversion.note(place, note)
+        if is_configuration(parsed.data):
+            configuration = parsed.data
+        elif isinstance(parsed.data, dict | None):
+            contents[file] = parsed.data or {}
         else:
-            yield country_line(country) if country else CONTINENTS[continent]
-            if geo == "AS":
-                yield "internal"  # mainland China, which the line for Asia does not include
-    if not subnets and not rule.get("geos"):
-        yield DEFAULT
+            raise refused(file, "not an octoDNS zone", FILE_NAMES)
+    if not contents:
+        raise refused(files[0], "it is the configuration of octoDNS", "name the files of the zones after it")
+    named_zones = sorted(conversion.zones)
+    zone_files = list(contents)
+    zones = {file: zone_of_file(file, zone_files, named_zones) for file in zone_files}
+    conversion.zones.update(zones.values())
+    for zone in dict.fromkeys(zones.values()):
+        options = ZoneOptions()
+        if configuration:
+            with conversion.reading(zone, "the configuration of octoDNS"):
+                options = zone_options(zone, configuration, conversion)
+        _ZoneReader(zone, options, conversion).read([contents[file] for file in zone_files if zones[file] == zone])
 
 
-def _monitors(name: str, record: Json, conversion: Conversion) -> tuple[Check, ...]:
-    """The health check of a record, with the defaults of octoDNS."""
-    check = (record.get("octodns") or {}).get("healthcheck") or {}
-    protocol = str(check.get("protocol", "HTTPS")).lower()
-    if protocol == "icmp":
-        return (conversion.check({"name": "ping", "protocol": "ping"}),)
-    port = int(check.get("port", 443))
-    body: Body = {"name": f"{protocol} {port}", "protocol": protocol, "port": port}
-    if protocol != "tcp":
-        host = check.get("host") or name
-        body |= {"name": f"{protocol} {host}", "host": host, "path": check.get("path", "/_dns")}
-    return (conversion.check(body),)
+class _ZoneReader:
+    """Adds the records of one zone to the conversion."""
+
+    def __init__(self, zone: str, options: ZoneOptions, conversion: Conversion) -> None:
+        self._zone = zone
+        self._options = options
+        self._conversion = conversion
+        self._records: dict[Key, Settings] = {}
+        self._aliases: dict[Key, Alias] = {}
+
+    def read(self, contents: Sequence[dict[str, Any]]) -> None:
+        """Reads the data of all files of the zone."""
+        for names in contents:
+            for relative, records in names.items():
+                with self._conversion.reading_object(f"{relative}.{self._zone}"):
+                    self._index(full_name(host_name(relative), self._zone), records)
+        for (name, type), record in self._records.items():
+            with self._conversion.reading(name, f"the {type} record"):
+                self._add(name, type, record)
+        add_aliases(self._aliases, self._records, self._conversion)
+
+    def _index(self, name: str, records: Any) -> None:
+        for data in records if isinstance(records, list) else [records]:
+            with self._conversion.reading(name, "a record"):
+                record = self._conversion.settings(data, "the record")
+                type = record.text("type")
+                type = type if "/" in type else type.upper().replace("ANAME", "ALIAS")
+                record.label = f"the {type} record"
+                if earlier := self._records.get((name, type)):
+                    earlier.skip_all()
+                    self._conversion.differs(name, f"it has two {type} records: the last is converted", BY_HAND)
+                self._records[name, type] = record
+
+    def _add(self, name: str, type: str, record: Settings) -> None:
+        conversion = self._conversion
+        try:
+            if not self._is_published(name, type, record.child("octodns")):
+                record.skip_all()
+            elif type == route53_aliases.TYPE:
+                self._aliases |= read_aliases(name, self._zone, record)
+            else:
+                values = read_values(record, type, escaped_semicolons=self._options.escaped_semicolons)
+                ttl = self._ttl(name, record)
+                if not self._add_steered(name, type, ttl, record, values):
+                    conversion.record(name, type, ttl, values)
+        except ValueError:
+            record.skip_all()  # the record is listed as a whole
+            raise
+
+    def _is_published(self, name: str, type: str, options: Settings) -> bool:
+        """Whether octoDNS writes the record to the provider. It is listed if that is not known."""
+        conversion = self._conversion
+        self._require_in_zone(name)
+        if options.flag("ignored", False):
+            conversion.saw(name, type)
+            difference = f"left out: the {type} record, which octoDNS ignores, so the provider may have other values"
+            conversion.differs(name, difference, "copy them from the provider")
+            return False
+        included = options.texts("included")
+        excluded = options.texts("excluded")
+        targets = self._options.targets
+        receivers = [target for target in targets if target not in excluded and (not included or target in included)]
+        if targets and not receivers:
+            conversion.note(name, f"the {type} record is for none of the zone's targets: left out")
+            return False
+        if (included or excluded) and (not targets or len(receivers) < len(targets)):
+            limit = f"only for {', '.join(included)}" if included else f"not for {', '.join(excluded)}"
+            conversion.differs(name, f"the {type} record is {limit}", "delete it if your provider does not have it")
+        return True
+
+    def _require_in_zone(self, name: str) -> None:
+        suffix = name
+        while suffix and suffix != self._zone:
+            if suffix in self._conversion.zones:
+                cause = f"{self._zone} has it within its sub-zone {suffix}"
+                raise Unusable(cause, "import each of these zones by itself")
+            suffix = suffix.partition(".")[2]
+
+    def _ttl(self, name: str, record: Settings) -> int:
+        cloudflare = record.child("octodns").child("cloudflare")
+        is_proxied = cloudflare.flag("proxied", False)
+        if is_proxied:
+            difference = "clients get this server itself, and no longer Cloudflare's proxy (proxied)"
+            self._conversion.differs(name, difference, "check that it can serve them, or point the name to a CDN")
+        ttl = record.number("ttl", self._options.default_ttl)
+        if cloudflare.flag("auto-ttl", False) or is_proxied:
+            return CLOUDFLARE_AUTO_TTL
+        if "ttl" not in record and self._options.is_assumed:
+            note = f"records without ttl get {ttl:,}: for another default_ttl, also name the configuration of octoDNS"
+            self._conversion.note(self._zone, note)
+        return ttl
+
+    def _add_steered(self, name: str, type: str, ttl: int, record: Settings, values: Sequence[str]) -> bool:
+        """Adds the record if it is a valid dynamic one. Returns whether it did."""
+        options = record.child("octodns")
+        if not is_steered(record, type):
+            options.skip("healthcheck", "trunkline")  # octoDNS neither checks nor steers a plain record
+            options.child("route53").skip("healthcheck")
+            return False
+        try:
+            self._conversion.steer(name, type, ttl, read_steering(name, record, values, self._conversion))
+        except ValueError as error:
+            self._conversion.differs(name, f"all clients get the {type} record's own values, because {error}", BY_HAND)
+            record.skip_all()
+            return False
+        return True
 
 
-def _as_list(value: Any) -> Sequence[Any]:
-    if value is None:
-        return ()
-    return value if isinstance(value, list) else (value,)
-
-
-PROVIDER = Provider("octodns", "octoDNS", "use the files of its zones as they are, such as example.com.yaml", _read)
+PROVIDER = Provider(
+    "octodns",
+    "octoDNS",
+    "use its configuration and the files of its zones as they are, such as example.com.yaml",
+    _read,
+    NO_EFFECT,
+)

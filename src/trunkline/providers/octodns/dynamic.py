@@ -28,6 +28,8 @@ CONTINENT_LINES = {
     "SA": ("os_samerica",),
 }
 
+BY_NETWORKS = "if they need their own answer, name their networks under `subnets`"
+
 _GEO = re.compile(r"(AF|AN|AS|EU|NA|OC|SA)(?:-([A-Z]{2})(-\w\w)?)?")
 _LINE_CODE = re.compile(r"[a-z][a-z0-9_-]*")
 
@@ -58,10 +60,11 @@ class Subnets:
 
 @dataclass(frozen=True)
 class Loss:
-    """A setting that cannot be converted, and what clients get instead. A minor one concerns almost no clients."""
+    """A setting that cannot be converted, what clients get instead, and what to do. Minor: almost no clients."""
 
     setting: str
     effect: str
+    remedy: str
     is_minor: bool = False
 
 
@@ -95,6 +98,8 @@ def convert(name: str, data: Data) -> DynamicRecord:
     for line, pool_name in ((settings.get("trunkline") or {}).get("lines") or {}).items():
         if not _LINE_CODE.fullmatch(str(line)):
             raise ValueError(f"{line!r} under trunkline: lines is not the code of a line, such as telecom")
+        if pool_name not in dynamic["pools"]:
+            raise ValueError(f"the pool {pool_name} is not defined, but the line {line} has it")
         first_pools[line] = pool_name
     record.chains = {line: _chain(pool_name, dynamic["pools"]) for line, pool_name in first_pools.items()}
     record.chains.setdefault(DEFAULT_LINE, (LAST_RESORT,))
@@ -126,6 +131,7 @@ def _first_pools(rules: Sequence[Data], record: DynamicRecord) -> dict[str | Sub
     first_pools: dict[str | Subnets, str] = {}
     earlier_networks: list[IPv4Network | IPv6Network] = []
     earlier_geos: list[str] = []
+    subdivisions: list[str] = []
     for number, rule in enumerate(rules, 1):
         if DEFAULT_LINE in first_pools:
             record.unreachable.append(f"rule {number}")
@@ -141,11 +147,14 @@ def _first_pools(rules: Sequence[Data], record: DynamicRecord) -> dict[str | Sub
             if geo.startswith(tuple(earlier_geos)):
                 record.unreachable.append(f"{geo} in rule {number}")
                 continue
-            for line in _lines_of(geo, record.losses):
+            for line in _lines_of(geo, record.losses, subdivisions):
                 first_pools.setdefault(line, rule["pool"])
         earlier_geos += filter(_GEO.fullmatch, geos)
         if not networks and not geos:
             first_pools[DEFAULT_LINE] = rule["pool"]
+    if subdivisions:
+        setting = f"states and provinces have no lines ({', '.join(subdivisions)})"
+        record.losses.append(Loss(setting, "their clients get the answer for their country", BY_NETWORKS))
     return first_pools
 
 
@@ -153,19 +162,19 @@ def _is_within(network: Any, others: Sequence[IPv4Network | IPv6Network]) -> boo
     return any(network.version == other.version and network.subnet_of(other) for other in others)
 
 
-def _lines_of(geo: str, losses: list[Loss]) -> tuple[str, ...]:
-    """The lines of a continent or a country. Any other place has none, and is added to `losses`."""
+def _lines_of(geo: str, losses: list[Loss], subdivisions: list[str]) -> tuple[str, ...]:
+    """The lines of a continent or a country. Any other place has none, and is added to one of the lists."""
     match = _GEO.fullmatch(geo)
     if not match:
-        losses.append(Loss(f"{geo} is not a continent or a country", "the rule does not apply to it"))
+        losses.append(Loss(f"{geo} is not a continent or a country", "the rule does not apply to it", "correct it"))
         return ()
     continent, country, subdivision = match.groups()
     if continent == "AN" or country == "GS":
-        losses.append(Loss(f"{geo} (Antarctic) has no line", "its clients get the answer for all others", True))
+        effect = "its clients get the answer for all others"
+        losses.append(Loss(f"{geo} (Antarctic) has no line", effect, BY_NETWORKS, is_minor=True))
         return ()
     if subdivision:
-        effect = f"its clients get the answer for {continent}-{country}"
-        losses.append(Loss(f"{geo} is a state or province, which has no line", effect))
+        subdivisions.append(geo)
         return ()
     if not country:
         return CONTINENT_LINES[continent]
@@ -194,7 +203,7 @@ def _monitor(name: str, healthcheck: Data, losses: list[Loss]) -> dict[str, Any]
         return {"protocol": "ping"}
     if protocol not in ("http", "https", "tcp"):
         setting = f"a health check by {protocol.upper()} does not say what to send and to expect"
-        losses.append(Loss(setting, "its servers are not checked"))
+        losses.append(Loss(setting, "its servers are not checked", "use another protocol, or a monitor of trunkline"))
         return None
     monitor: dict[str, Any] = {"protocol": protocol, "port": int(healthcheck.get("port", 443))}
     if protocol == "tcp":
