@@ -46,7 +46,7 @@ OTHERS = {
     "/v1/dynamic_records",
     "/v1/deletion", "/v1/rename", "/v1/rollback", "/v1/simulate", "/v1/references", "/v1/dependencies",
     "/v1/summary", "/v1/brake",
-    "/v1/brake/release", "/v1/cookies", "/v1/cookies/roll", "/v1/incidents",
+    "/v1/brake/release", "/v1/cookies", "/v1/cookies/roll", "/v1/incidents", "/v1/problems",
     "/v1/line_table", "/v1/line_table/at", "/v1/line_table/coverage", "/v1/line_table/test",
     "/v1/line_table/layers", "/v1/line_table/layers/{name}", "/v1/line_table/compose", "/v1/line_table/rollback",
     "/v1/line_table/diff", "/v1/line_table/agreement", "/v1/line_table/acts", "/v1/line_table/acts/{act}",

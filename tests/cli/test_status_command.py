@@ -78,7 +78,7 @@ def test_a_drained_server_is_an_incident_until_the_drain_ends(run: Run, gtm: Cli
     ended = run("status")
     assert ended.exit_code == 0
     assert "server-unicom draining for" in ended.stdout
-    assert "clients on unicom now get 127.1.1.1" in ended.stdout
+    assert "clients on unicom now get server-mobile" in ended.stdout
     printed = json.loads(run("status", "--json").stdout)
     assert [(incident["name"], incident["reason"]["why"]) for incident in printed["incidents"]] == [
         ("server-unicom", "new disks")

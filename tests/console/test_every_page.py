@@ -31,11 +31,11 @@ NAMES = 200
 SHOWN = {
     "/": {
         "en": [
-            "201 access domains affected: clients on China Unicom now get 127.1.1.1",
+            "201 access domains affected: clients on China Unicom now get server-mobile",
             "Queries by line",
             "201 / 201",
         ],
-        "zh": ["影响 201 个接入域名：中国联通线路的用户现在解析到 127.1.1.1", "各线路查询量", "201 / 201"],
+        "zh": ["影响 201 个接入域名：中国联通线路的用户现在解析到 server-mobile", "各线路查询量", "201 / 201"],
     },
     "/probe?view=places": {"en": ["Beijing"], "zh": ["北京"]},
     "/events": {"en": ["201 access domains · China Unicom"], "zh": ["201 个接入域名 · 中国联通"]},

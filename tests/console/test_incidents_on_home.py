@@ -21,7 +21,7 @@ def test_a_dead_server_is_one_problem_and_can_be_drained(open_page: Open, consol
     console.tutorial.servers["unicom"].kill()
     problems = page.locator(".incidents")
     expect(problems.get_by_role("listitem").first).to_contain_text("server-unicom (127.3.3.3)")
-    expect(problems).to_contain_text("201 access domains affected: clients on China Unicom now get 127.1.1.1")
+    expect(problems).to_contain_text("201 access domains affected: clients on China Unicom now get server-mobile")
     recent = page.locator("ol.recent li").filter(has_text="127.3.3.3 → 127.1.1.1")
     expect(recent).to_have_count(1)
     recent.get_by_text("201 access domains").click()

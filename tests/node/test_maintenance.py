@@ -126,5 +126,5 @@ async def test_a_webhook_learns_what_clients_get(tmp_path: Path) -> None:
     posted = hook.got.get_nowait()
     first, *_, when, link = posted["message"].splitlines()
     assert (posted["title"], posted["type"]) == ("trunkline: left is down", "warning")
-    assert first == "1 access domain affected: all clients now get 192.0.2.2"
+    assert first == "1 access domain affected: all clients now get right"
     assert (when[:9], when[-9:], link) == ("Warning, ", "UTC+08:00", "https://gtm.example.com/addresses/left")

@@ -62,21 +62,21 @@ def names(count: int, *pools: Any, **fields: Any) -> list[Document]:
     ("documents", "down", "expected"),
     [
         (names(1, *ON_LINES), "", []),
-        (names(200, *ON_LINES), "u", ["u down: 200 access domains affected: clients on unicom now get 192.0.2.3"]),
+        (names(200, *ON_LINES), "u", ["u down: 200 access domains affected: clients on unicom now get d"]),
         (names(2, *ON_LINES), "s", ["s down: no access domain uses it"]),
         (names(2, "T", "U", policy="sequence"), "u", ["u down: no answer changes"]),
         (
             names(2, "T", "U", policy="sequence"),
             "t",
-            ["t down: 2 access domains affected: all clients now get 192.0.2.2"],
+            ["t down: 2 access domains affected: all clients now get u"],
         ),
         (
             [*names(1, *ON_LINES), domain("only.example.com", ["U"])],
             "uts",
             [
                 "u down: 2 access domains affected, 1 of them without an available address: all clients still get "
-                "192.0.2.2 (1 of them); clients on unicom now get 192.0.2.3 (1 of them)",
-                "t down: 1 access domain affected: clients on telecom now get 192.0.2.3",
+                "u (1 of them); clients on unicom now get d (1 of them)",
+                "t down: 1 access domain affected: clients on telecom now get d",
                 "s down: no access domain uses it",
             ],
         ),
@@ -134,26 +134,26 @@ def test_the_first_names_and_all_changes_are_data() -> None:
 def test_a_failing_address_that_the_brake_keeps_in_answers_is_the_worst() -> None:
     first, second = incidents(config(servers(), names(3, *ON_LINES)), down="t", held="u")
     assert (first.name, first.state, second.name) == ("u", "held", "t")
-    assert first.effect == "3 access domains affected: clients on unicom still get 192.0.2.2"
+    assert first.effect == "3 access domains affected: clients on unicom still get u"
 
 
 def test_a_failing_address_that_is_forced_up_is_degraded_and_follows_those_that_change_answers() -> None:
     first, second = incidents(config(servers(), names(3, *ON_LINES), override("t", "up")), down="tu")
     assert (first.name, second.name, second.state) == ("u", "t", "degraded")
-    assert second.effect == "3 access domains affected: clients on telecom still get 192.0.2.1"
+    assert second.effect == "3 access domains affected: clients on telecom still get t"
 
 
 def test_an_address_that_was_replaced_as_active_member_is_compared_with_its_own_answer() -> None:
     stays = domain(pools=["T", "U"], policy="sequence", sequence_mode="non_preemptive")
     (incident,) = incidents(config(servers(), stays, active_member(stays, "U")), "t")
-    assert incident.effect == "1 access domain affected: all clients now get 192.0.2.2"
+    assert incident.effect == "1 access domain affected: all clients now get u"
 
 
 def test_of_many_different_settings_only_some_are_examined(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("trunkline.snapshot.incidents.MAX_GROUPS", 2)
     different = [domain(f"{end}.example.com", [*ON_LINES, pool.name], **NEAR) for end, pool in OWN_POOLS.items()]
     (incident,) = incidents(config(servers(), OWN_POOLS.values(), different), "u")
-    assert incident.effect == "5 access domains affected: clients on unicom now get 192.0.2.3"
+    assert incident.effect == "5 access domains affected: clients on unicom now get d"
     assert [change.access_domains for change in incident.changes] == [2]
 
 

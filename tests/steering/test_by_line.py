@@ -151,7 +151,7 @@ def test_the_incident_names_the_line_and_who_gets_what():
     availability = judged(config, {("mobile", "mobile")})
     (incident,) = find_incidents(Compiler(TABLE).compile(config, availability), availability, {})
     assert (incident.name, incident.state, incident.lines) == ("server-mobile", "down", ("mobile",))
-    assert incident.effect == "1 access domain affected: clients on mobile now get 127.2.2.2"
+    assert incident.effect == "1 access domain affected: clients on mobile now get server-telecom"
 
 
 def test_without_the_setting_a_server_that_some_locations_do_not_reach_is_an_incident_too():
@@ -161,7 +161,7 @@ def test_without_the_setting_a_server_that_some_locations_do_not_reach_is_an_inc
     availability = Availability.of(config, health.verdicts)
     (incident,) = find_incidents(Compiler(TABLE).compile(config, availability), availability, {})
     assert (incident.state, incident.because) == ("degraded", "connected in 1 ms (fails at 1 of 3 locations)")
-    assert "still get 127.1.1.1" in incident.effect
+    assert "still get server-mobile" in incident.effect
 
 
 @pytest.mark.slow

@@ -19,6 +19,7 @@ from trunkline.documents.failover_time import detection_time
 from trunkline.health.availability import Availability
 from trunkline.health.events import StatusChange, StatusRecord, SubjectKey, alert_event, in_maintenance, is_degraded
 from trunkline.health.status import Health
+from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason
 
 _RECOVERIES = {"address": Event.ADDR_RESUME, "pool": Event.ADDR_POOL_AVAILABLE}
@@ -80,6 +81,14 @@ class Gate:
         """The last change of each flapping subject. It is sent when the subject has become stable."""
         self._short_failures: dict[SubjectKey, float] = {}
         """When each subject last recovered from a failure on some lines that was too short for an alert."""
+        self._flaps: dict[SubjectKey, Flaps] = {}
+        """The latest changes of each subject that followed each other within the window for flapping."""
+
+    @property
+    def flapping_addresses(self) -> dict[str, Flaps]:
+        """The addresses that are flapping, by name."""
+        subjects = self._flapping.keys() & self._flaps.keys()
+        return {name: self._flaps[kind, name] for kind, name in subjects if kind == "address"}
 
     @property
     def is_empty(self) -> bool:
@@ -103,9 +112,12 @@ class Gate:
         of locations, so the alert for a server that is down on only some lines is delayed just as long.
         """
         self._forget_disabled(config)
+        if not config.settings.alerts.flapping_seconds:  # the detection of flapping is off
+            self._flapping = {subject: delayed._replace(due=now) for subject, delayed in self._flapping.items()}
         ready_changes = []
         for change in changes:
             kind, _ = change.subject
+            self._count(change.subject, change.status.at, config)
             if delayed := self._degraded.pop(change.subject, None):
                 # The delayed change was never reported, so the event is derived from the status before that change.
                 before = delayed.change.before
@@ -131,6 +143,14 @@ class Gate:
             change for change in self._due(config, availability, now) if change.subject not in ready_subjects
         ]
         return ready_changes + due_changes
+
+    def _count(self, subject: SubjectKey, at: float, config: Config) -> None:
+        """Adds a change to the subject's series of changes, or begins a new series after a quiet time."""
+        flaps = self._flaps.get(subject)
+        if flaps and at - flaps.last < config.settings.alerts.flapping_seconds:
+            self._flaps[subject] = flaps.and_another(at)
+        else:
+            self._flaps[subject] = Flaps(1, at, at)
 
     def _delay(self, change: StatusChange, since: float, config: Config) -> None:
         """Holds a change back until all monitors have had time to notice it."""
@@ -160,7 +180,7 @@ class Gate:
     def _forget_disabled(self, config: Config) -> None:
         """Forgets subjects that are disabled or deleted. No event reports their recovery, so they would stay
         forever."""
-        for by_subject in (self._sent, self._degraded, self._flapping, self._short_failures):
+        for by_subject in (self._sent, self._degraded, self._flapping, self._short_failures, self._flaps):
             for subject in list(by_subject):
                 document = config.documents.get(subject)
                 if not getattr(document, "enabled", False):
@@ -237,6 +257,7 @@ class Gate:
             for alert in logged_alerts:
                 self._sent[subject] = sent
                 sent.is_flapping = alert.is_flapping
+                self._count(subject, alert.at, config)
                 if not alert.not_sent:
                     sent.note(alert.event in BAD, alert.severity, alert.at)
             healthy_status = replace(status, health=Health.OK, available=True, lines=())

@@ -1,4 +1,4 @@
-"""Routes for live activity: waiting for changes, current incidents, the last check results, and numbers for charts."""
+"""Routes for live activity: waiting for changes, current problems, the last check results, and numbers for charts."""
 
 from __future__ import annotations
 
@@ -14,13 +14,15 @@ from trunkline.api.bodies import UNCHANGED, matches_etag, not_modified, respond
 from trunkline.api.router import V1Router
 from trunkline.control.agents import checks
 from trunkline.control.object_status import changed_statuses
+from trunkline.control.problems import ProblemReader
 from trunkline.control.roles import VIEWERS
-from trunkline.control.status import IncidentReader, node_status
+from trunkline.control.status import node_status
 from trunkline.errors import NotReady
 from trunkline.health.recent import MAX_RECENT_CHECKS
 from trunkline.node.node import Node
 from trunkline.results.answers import Incidents
 from trunkline.results.checks import CheckedTask
+from trunkline.results.problems import ProblemList
 from trunkline.results.series import DEFAULT_RANGE, Day, Range, SeriesKind
 from trunkline.results.status import ChangedStatuses, Changes
 
@@ -65,6 +67,18 @@ async def read_changes(
     return respond(Changes(node.config.revision, node_status(node), touched), etag=_etag(request, node.changes))
 
 
+@router.add("GET /problems", VIEWERS, "All problems, the worst first")
+async def read_problems(
+    request: Request,
+    node: ThisNode,
+    limit: Annotated[int, Query(ge=1, le=1000, description="the number of problems")] = 100,
+) -> ProblemList:
+    """The list that Home and `trunkline status` show: outages, failing servers, overload, node problems, flapping,
+    failovers, drains and upcoming maintenance. What has one cause is one problem."""
+    reader: ProblemReader = request.app.state.problems
+    return await reader.problems(node, limit)
+
+
 @router.add("GET /incidents", VIEWERS, "What is wrong now, by cause")
 async def read_incidents(
     request: Request,
@@ -74,8 +88,8 @@ async def read_incidents(
     """Addresses, pools and access domains that are not available, since when and why, and what clients get instead. The
     worst incidents come first: those that leave clients without any available address, then those that change answers,
     then those without effect on answers."""
-    reader: IncidentReader = request.app.state.incidents
-    return await reader.read(node, limit)
+    reader: ProblemReader = request.app.state.problems
+    return await reader.incidents(node, limit)
 
 
 @router.add("GET /checks", VIEWERS, "The last check results of addresses")

@@ -30,8 +30,8 @@ from trunkline.api import (
 from trunkline.api.errors import AccessLog, translate_errors
 from trunkline.api.metrics import Metrics
 from trunkline.api.pagination import RowCache, SelectedKeys
+from trunkline.control.problems import ProblemReader
 from trunkline.control.secondary.announce import Announcements
-from trunkline.control.status import IncidentReader
 from trunkline.node.node import Node
 from trunkline.replication.members import Members
 from trunkline.runtime.destinations import DEFAULT, Destinations
@@ -102,7 +102,7 @@ def create_app(node: Node, process: str = "", destinations: Destinations = DEFAU
     app.state.stopping = asyncio.Event()
     app.state.process_id = token_hex(4)
     app.state.rows = RowCache()
-    app.state.incidents = IncidentReader()
+    app.state.problems = ProblemReader()
     app.state.selected_keys = SelectedKeys()
     app.state.domains_by_zone = Latest()
     app.add_route(OPENAPI_PATH, read_description, include_in_schema=False)

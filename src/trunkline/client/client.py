@@ -13,6 +13,7 @@ from trunkline.client.documents import DocumentClient, path_of, segment
 from trunkline.client.http import NOT_MODIFIED, Json, body_of, idempotency_key
 from trunkline.client.json_results import ResultList
 from trunkline.client.keywords import also_named
+from trunkline.client.older_problems import problems_of_older_node
 from trunkline.documents.kinds import SECTION_OF
 from trunkline.documents.token import Role
 from trunkline.errors import NotFound
@@ -31,6 +32,7 @@ from trunkline.results.logs import (
     LoggedTable,
 )
 from trunkline.results.nodes import Member, Promoted, RemovedNode
+from trunkline.results.problems import ProblemList
 from trunkline.results.security import CookieStatus, Holder, KeyAdded, MadeToken, Retired, TokenInfo, ZoneSigningStatus
 from trunkline.results.series import DEFAULT_RANGE, Day
 from trunkline.results.status import (
@@ -157,6 +159,15 @@ class Client(DocumentClient):
     def status(self) -> NodeStatus:
         """The status of the node."""
         return self.read(NodeStatus, "GET", "/v1/status")
+
+    def problems(self, *, limit: int = 100) -> ProblemList:
+        """Everything that is wrong now, the worst first, as Home and `trunkline status` show it."""
+        try:
+            return self.read(ProblemList, "GET", "/v1/problems", {"limit": limit})
+        except NotFound:
+            status = self.status()
+            incidents = self.incidents(limit=limit) if status.ready else Incidents(0, ())
+            return problems_of_older_node(status, incidents)
 
     def incidents(self, *, limit: int = 100) -> Incidents:
         """What is wrong now, by cause, the worst first: since when, why, and what clients get instead."""

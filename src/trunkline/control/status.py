@@ -1,16 +1,13 @@
-"""The current status of the node and its zones, the number of objects by status, and incidents.
+"""The current status of the node and its zones, and the number of objects by status.
 
 It describes the configuration that answers are based on, so most functions raise NotReady before there are answers.
 """
 
 from __future__ import annotations
 
-import asyncio
-import time
 from collections import Counter
-from collections.abc import Callable, Collection, Iterable, Mapping
-from dataclasses import replace
-from functools import cache, partial
+from collections.abc import Callable, Iterable, Mapping
+from functools import cache
 
 from trunkline.control.object_status import monitor_statuses
 from trunkline.documents.access_domain import AccessDomain
@@ -20,14 +17,10 @@ from trunkline.documents.kinds import SECTION_OF
 from trunkline.documents.pool import Address, Pool
 from trunkline.errors import NotReady
 from trunkline.health.address_status import tasks_of
-from trunkline.health.availability import Availability
 from trunkline.health.status import Health, Status
 from trunkline.node.node import Node
-from trunkline.node.publisher import EngineState
 from trunkline.probes.assignment import runs_at
 from trunkline.reasons.reason import Reason
-from trunkline.results.answers import Incident, Incidents
-from trunkline.results.checks import TaskState
 from trunkline.results.status import (
     BrakeStatus,
     NodeStatus,
@@ -38,10 +31,6 @@ from trunkline.results.status import (
     XdpStatus,
     ZoneStatus,
 )
-from trunkline.runtime.memory import Latest
-from trunkline.snapshot.incidents import find_incidents
-
-_NO_ADDRESSES: Collection[str] = frozenset()
 
 _UNHEALTHY_WORST_FIRST = Health.EXCEPTIONAL, Health.OK_ALERT
 
@@ -202,42 +191,3 @@ def zone_finder(config: Config) -> Callable[[str], str]:
         return look_up(parent)
 
     return zone_name_of
-
-
-class IncidentReader:
-    """Finds the incidents once for each published state, however many clients read them."""
-
-    def __init__(self) -> None:
-        self._lock = asyncio.Lock()
-        self._latest = Latest[tuple[Incident, ...]]()
-
-    async def read(self, node: Node, limit: int) -> Incidents:
-        """The worst incidents, at most `limit`. Raises NotReady before the first publication."""
-        async with self._lock:
-            held = node.publisher.held
-            held_addresses = held.statuses if held else _NO_ADDRESSES
-            inputs = node.published, node.publisher.current, held_addresses
-            incidents = await asyncio.to_thread(self._latest.of, inputs, partial(_find, *inputs))
-        worst = tuple(replace(incident, since=_since(node, incident)) for incident in incidents[:limit])
-        return Incidents(len(incidents), worst)
-
-
-def _find(published: EngineState, current: Availability, held: Collection[str]) -> tuple[Incident, ...]:
-    statuses = {name: current.addresses[name] for name in held if name in current.addresses}
-    return find_incidents(published.compiled, published.availability, statuses)
-
-
-def _since(node: Node, incident: Incident) -> float | None:
-    """When an incident began: when an operator set the address's override, or when its last check began to fail."""
-    config = node.compiled_config
-    address = config.addresses.get(incident.name) if incident.kind == "address" else None
-    if address is None:
-        return None
-    if override := config.overrides.get(address.name):
-        return override.since or None
-    if incident.state == "forced_down":
-        return None
-    now = time.time()
-    tasks = tasks_of(address, config, node.hosts.resolutions)
-    reports = (report for task in tasks for report, _ in node.health.reports_on(task, now))
-    return max((report.since for report in reports if report.state is TaskState.ALERT), default=None)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import time
 from collections import deque
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import replace
 from itertools import chain
 
@@ -29,6 +29,7 @@ from trunkline.node.event_entries import (
 from trunkline.node.problems import ALERT_DELAYS, PRIMARY_GONE, SHARED, NodeProblem, Problems
 from trunkline.node.publisher import EngineUpdate
 from trunkline.node.status_tracker import Statuses, StatusTracker, log_answers
+from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason
 from trunkline.results.logs import DeliveryResult
 from trunkline.runtime.logs import log
@@ -71,6 +72,10 @@ class EventLog:
         self._without_alerts: deque[tuple[PendingEvents, Sequence[StatusChange], Situation]] = deque()
         """The publications whose alerts have not been created yet, oldest first."""
         self._gate = Gate()
+        self.flapping: Mapping[str, Flaps] = {}
+        """The addresses that are flapping, by name. It is replaced as a whole, so any thread may read it."""
+        self.on_flapping: Callable[[Set[str]], None] = lambda names: None
+        """Called with the addresses that have begun, continued or ceased to flap."""
         self._using_gate = asyncio.Lock()
         self._gate_timer: asyncio.TimerHandle | None = None
         self._situation = situation or Situation()
@@ -145,12 +150,18 @@ class EventLog:
             if not changes and (self._gate.is_empty or not situation.config.documents):
                 return []
             alerts = await asyncio.to_thread(alerts_for, changes, situation, self._gate, now)
+            self._note_flapping(self._gate.flapping_addresses)
             if self._gate_timer:
                 self._gate_timer.cancel()
             due = self._gate.next_due
             if due is not None:
                 self._gate_timer = asyncio.get_running_loop().call_later(due - time.time(), self._release_due_alerts)
             return alerts
+
+    def _note_flapping(self, flapping: Mapping[str, Flaps]) -> None:
+        if changed := {name for name, _ in flapping.items() ^ self.flapping.items()}:
+            self.flapping = flapping
+            self.on_flapping(changed)
 
     def _release_due_alerts(self) -> None:
         self._queue(PendingEvents(time.time()))

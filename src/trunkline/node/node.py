@@ -19,7 +19,7 @@ from __future__ import annotations
 import asyncio
 import platform
 import time
-from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Sequence, Set
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping, Sequence, Set
 from contextlib import asynccontextmanager
 from functools import partial
 from pathlib import Path
@@ -58,6 +58,7 @@ from trunkline.node.loops.runner import LoopRunner
 from trunkline.node.loops.serials import SerialCorrections
 from trunkline.node.loops.signing_keys import SigningKeys
 from trunkline.node.loops.writer import DerivedWriter
+from trunkline.node.problem_list import ProblemLister, ProblemSources
 from trunkline.node.problems import NOT_PUBLISHED, ROLLOUT, NodeProblem, Problems
 from trunkline.node.publish_loop import Phase, PublishLoop
 from trunkline.node.publisher import EngineState, EngineUpdate, Publisher
@@ -71,6 +72,7 @@ from trunkline.node.write_lock import WriteLock
 from trunkline.probes.lookup_scheduler import Resolve, resolve_nothing
 from trunkline.probes.prober import Prober
 from trunkline.probes.scheduler import MAX_CONCURRENT_CHECKS
+from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.answers import Incident
 from trunkline.results.checks import TaskState
@@ -78,7 +80,6 @@ from trunkline.results.logs import DeliveryResult
 from trunkline.runtime.destinations import DEFAULT, Destinations
 from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import restart_on_error
-from trunkline.snapshot.incidents import find_incidents
 from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity
 from trunkline.store.contract import Edit, Store
 
@@ -121,8 +122,10 @@ class Node:
         """The networks that may send to `dns_proxy`."""
         self.known_addresses: Sequence[str] = ()
         """The addresses from which other name servers accept NOTIFY and transfer requests; empty if any will do."""
-        self.problems = Problems(self._problem_changed)
-        """What does not work now."""
+        self.problems = Problems(self._problem_changed, self.send_status)
+        """The parts of this node that do not work now."""
+        self.problem_lister = ProblemLister()
+        """Ranks these problems together with those of servers; see `problem_sources`."""
         self._changes = ChangeFeed()
         """Wakes the tasks that wait for new documents, answers or problems."""
 
@@ -206,6 +209,7 @@ class Node:
         situation = Situation(incidents=self._incidents, overloads=self.overload.overloads, is_reached=self._is_reached)
         self._event_log = EventLog(self._delivery, lambda: self.config, self.problems, node=name, situation=situation)
         """Turns changes of health, answers and problems into alerts and log entries."""
+        self._event_log.on_flapping = self._flapping_changed
         self.documents.tasks = self._event_log.keep, self._run_loops_with_store
 
     def _all_loops(self) -> Sequence[Loop]:
@@ -332,6 +336,23 @@ class Node:
             reasons.append(self.staged.reason)
         reasons.extend(problem.reason for problem in problems)
         return several([reason for reason in reasons if reason])
+
+    @property
+    def problem_sources(self) -> ProblemSources:
+        """What the list of problems is made from now. Any thread may read it."""
+        return ProblemSources(
+            published=self.publisher.published,
+            config=self.config,
+            not_ready=None if self.ready else self._publishing.reason,
+            node_problems=self.problems.present,
+            overloads=self.overload.present,
+            flapping=self.flapping,
+        )
+
+    @property
+    def flapping(self) -> Mapping[str, Flaps]:
+        """The addresses that are flapping, by name."""
+        return self._event_log.flapping
 
     @property
     def failure(self) -> Reason | None:
@@ -548,8 +569,7 @@ class Node:
         self._event_log.take(update)
 
     def _incidents(self) -> Sequence[Incident]:
-        published = self.publisher.published
-        return find_incidents(published.compiled, published.availability, {})
+        return self.publisher.published.incidents
 
     def _is_reached(self, name: str, line: str) -> bool:
         """Whether a location on the line has a current, successful result for the address."""
@@ -564,6 +584,9 @@ class Node:
 
     async def _note_delivered(self, result: DeliveryResult) -> None:
         self._event_log.delivered(result, time.time())
+
+    def _flapping_changed(self, names: Set[str]) -> None:
+        self._changes.notify_soon({("address", name) for name in names})
 
     def _problem_changed(self, problem: NodeProblem, exists: bool) -> None:
         self._event_log.node_problem(problem, exists)

@@ -1,4 +1,4 @@
-"""The current problems of this node, for its status, `/readyz`, the metrics and alerts."""
+"""The current problems of this node, for its status, `/readyz`, alerts and the list of all problems."""
 
 from __future__ import annotations
 
@@ -103,11 +103,17 @@ class Finding:
 class Problems:
     """The current problems, one for each code. Use it only in the event loop's thread.
 
-    `changed` is called with True when a problem begins or spreads, and with False when it ends.
+    `changed` is called with True when a problem begins or spreads, and with False when it ends. `updated` is called
+    when only its reason has changed.
     """
 
-    def __init__(self, changed: Callable[[NodeProblem, bool], None] = lambda problem, exists: None) -> None:
+    def __init__(
+        self,
+        changed: Callable[[NodeProblem, bool], None] = lambda problem, exists: None,
+        updated: Callable[[], None] = lambda: None,
+    ) -> None:
         self._changed = changed
+        self._updated = updated
         self._known: dict[str, NodeProblem] = {}
         self._subjects: dict[str, set[str]] = {}
         self._codes_by_source: dict[str, set[str]] = {}
@@ -128,6 +134,8 @@ class Problems:
             log.error(str(reason))
         if existing is None:
             self._changed(problem, True)
+        else:
+            self._updated()
 
     def note(self, code: str, reason: Reason | None) -> None:
         """Reports a problem, or its end if there is no reason."""

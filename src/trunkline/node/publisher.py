@@ -28,13 +28,14 @@ from trunkline.lines.custom_lines import apply_custom_lines
 from trunkline.lines.table import LineTable
 from trunkline.node.state_file import HealthChange
 from trunkline.reasons.reason import Reason
-from trunkline.results.answers import AnswerChange
+from trunkline.results.answers import AnswerChange, Incident
 from trunkline.runtime.logs import log
 from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, off_loop, wait_for_operations
 from trunkline.snapshot.changes import FirstChanges, first_answer_changes
 from trunkline.snapshot.compile import Compiled, Compiler
 from trunkline.snapshot.dead_ends import DeadEnds, find_dead_ends
 from trunkline.snapshot.format import whole
+from trunkline.snapshot.incidents import find_incidents
 from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity
 from trunkline.snapshot.snapshot import Snapshot, difference
 from trunkline.steering.brake import Frozen, RecentChanges, frozen_statuses
@@ -75,6 +76,13 @@ class EngineState:
     def dead_ends(self) -> DeadEnds:
         """The names that are answered with a CNAME record that leads to no address."""
         return find_dead_ends(self.compiled, self.availability)
+
+    @cached_property
+    def incidents(self) -> tuple[Incident, ...]:
+        """What fails or is not available, and what clients get because of it. Slow, so read it in a thread."""
+        held_names = self.held.statuses if self.held else ()
+        held = {name: self.current.addresses[name] for name in held_names if name in self.current.addresses}
+        return find_incidents(self.compiled, self.availability, held)
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,6 +9,7 @@ from trunkline.reasons.english_errors import ERRORS
 from trunkline.reasons.english_file_problems import FILE_PROBLEMS
 from trunkline.reasons.english_hosts import HOSTS
 from trunkline.reasons.english_moves import MOVES
+from trunkline.reasons.english_problem_list import PROBLEM_LIST
 from trunkline.reasons.english_problems import PROBLEMS
 from trunkline.reasons.english_traffic import TRAFFIC
 from trunkline.reasons.english_xdp import XDP
@@ -24,6 +25,7 @@ TEMPLATES: Mapping[str, str] = {
     **ZONES,
     **MOVES,
     **ALERTS,
+    **PROBLEM_LIST,
     # General
     "text": "{text}",
     "with_remedy": "{message} ({remedy})",

@@ -107,10 +107,12 @@ class AnswerEffect:
     """Clients on `lines` get `after`, and would get `before` without the incident.
 
     The line "any" stands for all clients. `access_domains` is the number of access domains with this change. It is a
-    lower bound if the affected access domains have more than a thousand different settings.
+    lower bound if the affected access domains have more than a thousand different settings. `servers` has the
+    names of the addresses in `after`.
     """
 
     lines: tuple[str, ...]
     before: tuple[str, ...]
     after: tuple[str, ...]
     access_domains: int
+    servers: tuple[str, ...] = ()

@@ -6,11 +6,12 @@ or pools are the incidents. The access domain itself is an incident only if it h
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 from heapq import nsmallest
+from itertools import chain
 from typing import NamedTuple
 
 from trunkline.documents.access_domain import AccessDomain
@@ -202,7 +203,10 @@ class Effect:
     def changes(self) -> tuple[AnswerEffect, ...]:
         """The most frequent changes."""
         ordered = sorted(self.counts, key=lambda change: (-self.counts[change], change))
-        return tuple(AnswerEffect(*change, self.counts[change]) for change in ordered[:MAX_CHANGES])
+        return tuple(
+            AnswerEffect(change.lines, change.before, change.after, self.counts[change], change.servers)
+            for change in ordered[:MAX_CHANGES]
+        )
 
     @property
     def reason(self) -> Reason:
@@ -223,14 +227,15 @@ class Effect:
 def _change_reason(change: AnswerEffect, affected: int) -> Reason:
     clients = "all" if change.lines == (ANY,) else "clients"
     when = "still" if change.before == change.after else "now"
-    after = change.after[:MAX_IN_SENTENCE]
+    replacements = change.servers or change.after
+    after = replacements[:MAX_IN_SENTENCE]
     lines = change.lines[:MAX_IN_SENTENCE]
     return Reason(
         f"{clients}_{when}_get",
         lines=None if clients == "all" else lines,
         other_lines=len(change.lines) - len(lines) or None,
         after=after,
-        more=len(change.after) - len(after) or None,
+        more=len(replacements) - len(after) or None,
         count=change.access_domains if change.access_domains < affected else None,
     )
 
@@ -239,6 +244,7 @@ class _Change(NamedTuple):
     lines: tuple[str, ...]
     before: tuple[str, ...]
     after: tuple[str, ...]
+    servers: tuple[str, ...]
 
 
 @dataclass(frozen=True)
@@ -288,12 +294,10 @@ class EffectFinder:
         config = self._config
         choices = self._compiled.choices
         groups: dict[AnswerKey, _Group] = {}
-        keys = [key for pool in sorted(pools) for key in config.domains_of_pool.get(pool, ())]
-        for key in dict.fromkeys(keys):
-            if key in choices:
-                domain = config.access_domains[key]
-                group = groups.setdefault(answer_key(domain, config), _Group(domain, choices[key], []))
-                group.keys.append(key)
+        for keys in keys_by_choices(self._compiled, pools):
+            domain = config.access_domains[keys[0]]
+            group = groups.setdefault(answer_key(domain, config), _Group(domain, choices[keys[0]], []))
+            group.keys.extend(keys)
         return sorted(groups.values(), key=lambda group: -len(group.keys))
 
     def _changes(self, group: _Group, is_available: bool, *, is_detailed: bool) -> dict[str, list[_Change]]:
@@ -318,17 +322,18 @@ class EffectFinder:
             choice_pair = id(usual[view]), id(current)
             _, _, lines = by_choice.setdefault(choice_pair, (usual[view], current, []))
             lines.append(view[0] if view else ANY)
-        by_answers: dict[tuple[tuple[str, ...], tuple[str, ...]], tuple[set[str], list[str]]] = {}
+        by_answers: dict[_Change, tuple[set[str], list[str]]] = {}
         for before, current, lines in by_choice.values():
             is_same = is_available and before.answers == current.answers
             suspects = self._held if is_same else self._down
-            if names := _names(before) & suspects:
-                all_names, all_lines = by_answers.setdefault((before.answers, current.answers), (set(), []))
+            if names := set(_names(before)) & suspects:
+                change = _Change((), before.answers, current.answers, _names(current))
+                all_names, all_lines = by_answers.setdefault(change, (set(), []))
                 all_names.update(names)
                 all_lines.extend(lines)
-        for (answers_before, answers_after), (names, lines) in by_answers.items():
-            affected_lines = (ANY,) if len(lines) == len(group.choices) else _widest(lines)
-            yield names, _Change(affected_lines, answers_before, answers_after)
+        for change, (names, lines) in by_answers.items():
+            affected_lines = (ANY,) if len(lines) == len(group.choices) else widest_lines(lines)
+            yield names, change._replace(lines=affected_lines)
 
     @cached_property
     def _held(self) -> frozenset[str]:
@@ -360,11 +365,23 @@ def _with_fastest_active(ranking: Ranking) -> Ranking:
     return ranking.model_copy(update={"orders": tuple(orders)})
 
 
-def _names(choice: Choice) -> set[str]:
-    return {address.name for pool in choice.pools for address in pool.addresses if address.name}
+def keys_by_choices(compiled: Compiled, pools: Iterable[str]) -> Iterable[list[str]]:
+    """The keys of the enabled access domains that use these pools, in groups that share one object of choices."""
+    domains_of_pool = compiled.config.domains_of_pool
+    keys = dict.fromkeys(chain.from_iterable(domains_of_pool.get(pool, ()) for pool in sorted(pools)))
+    groups: defaultdict[int, list[str]] = defaultdict(list)
+    for key, choices in zip(keys, map(compiled.choices.get, keys), strict=True):
+        if choices is not None:
+            groups[id(choices)].append(key)
+    return groups.values()
 
 
-def _widest(lines: Iterable[str]) -> tuple[str, ...]:
+def _names(choice: Choice) -> tuple[str, ...]:
+    """The names of the chosen addresses, without duplicates."""
+    return tuple(dict.fromkeys(address.name for pool in choice.pools for address in pool.addresses if address.name))
+
+
+def widest_lines(lines: Iterable[str]) -> tuple[str, ...]:
     """The lines that are not contained in another of these lines (other than `default`), with `default` last."""
     distinct = set(lines)
     possible_parents = distinct - {DEFAULT}

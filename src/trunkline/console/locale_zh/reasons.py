@@ -5,6 +5,7 @@ from trunkline.console.locale_zh.errors import ERRORS
 from trunkline.console.locale_zh.file_problems import FILE_PROBLEMS
 from trunkline.console.locale_zh.hosts import HOST_REASONS
 from trunkline.console.locale_zh.moves import MOVE_REASONS
+from trunkline.console.locale_zh.problem_list import PROBLEM_LIST_REASONS
 from trunkline.console.locale_zh.problems import PROBLEMS
 from trunkline.console.locale_zh.traffic import TRAFFIC_REASONS
 from trunkline.console.locale_zh.xdp import XDP_REASONS
@@ -59,6 +60,7 @@ REASONS = {
     **ERRORS,
     **HOST_REASONS,
     **TRAFFIC_REASONS,
+    **PROBLEM_LIST_REASONS,
     **XDP_REASONS,
     **ZONE_REASONS,
     **MOVE_REASONS,

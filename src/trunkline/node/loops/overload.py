@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import math
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 
 from trunkline.documents.pool import Address
 from trunkline.engine import Engine
@@ -42,12 +42,15 @@ class OverloadWatch(Loop):
         super().__init__()
         self._meter = meter
         self._published = published
+        self.present: Sequence[Load] = ()
+        """The loads above capacity at the last step, the worst first."""
         self._overloaded: frozenset[str] = frozenset()
         self._capacity_cache: tuple[Mapping[str, Address], dict[str, int]] = ({}, {})
 
     async def step(self, now: Now) -> Outcome:
         """Reports the addresses that are above their capacity."""
         loads = await asyncio.to_thread(self.overloads)
+        self.present = loads
         self._overloaded = frozenset(load.name for load in loads)
         if not loads:
             return Outcome()

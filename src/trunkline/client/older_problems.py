@@ -1,0 +1,50 @@
+"""A simple list of problems for a node of an older release, which makes none itself."""
+
+from __future__ import annotations
+
+from collections import Counter
+
+from trunkline.reasons.reason import Reason
+from trunkline.results import problem_kinds as kinds
+from trunkline.results.answers import Incident, Incidents
+from trunkline.results.problem_kinds import Kind
+from trunkline.results.problems import ListedProblem, ProblemList
+from trunkline.results.status import NodeStatus
+
+
+def problems_of_older_node(status: NodeStatus, incidents: Incidents) -> ProblemList:
+    """One row for each incident and each node problem, without a headline."""
+    problems = [*map(_row, incidents.incidents)]
+    for problem in status.problems:
+        kind = kinds.kind_of(problem.reason, problem.code)
+        problems.append(kind.problem(problem.code, problem.reason, since=problem.since))
+    if status.held_reason:
+        problems.append(kinds.NODE.problem("brake", Reason("brake_holds", cause=status.held_reason)))
+    if not status.ready:
+        problems.append(kinds.ANSWERING.problem("not_ready", Reason("not_answering", cause=status.reason)))
+    problems.sort(key=kinds.rank)
+    count = len(problems) + incidents.count - len(incidents.incidents)
+    return ProblemList(count, tuple(problems), Counter(problem.kind for problem in problems))
+
+
+def _row(incident: Incident) -> ListedProblem:
+    summary = Reason("incident", name=incident.name, cause=incident.reason, effect=incident.effect_reason)
+    return _kind_of(incident).problem(
+        incident.name,
+        summary,
+        since=incident.since,
+        addresses=[incident.name] if incident.kind == "address" else [],
+        overridden="set_by_hand" in incident.reason.codes,
+        access_domains=incident.access_domains,
+        examples=incident.examples,
+    )
+
+
+def _kind_of(incident: Incident) -> Kind:
+    if incident.unavailable:
+        return kinds.OUTAGE
+    if incident.state in ("drain", "forced_down"):
+        return kinds.DRAIN
+    if not incident.access_domains:
+        return kinds.SPARE
+    return kinds.FAILING_SERVER if incident.state in ("degraded", "held") else kinds.FAILOVER

@@ -1,0 +1,121 @@
+"""The ranked list of everything that is wrong now. Home, `status`, the API and the metrics all show this list."""
+
+from __future__ import annotations
+
+import time
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from threading import Lock
+
+from trunkline.documents.config import Config
+from trunkline.node.problems import OVERLOAD, NodeProblem
+from trunkline.node.publisher import EngineState
+from trunkline.reasons.flapping import Flaps
+from trunkline.reasons.reason import Reason
+from trunkline.results import problem_kinds as kinds
+from trunkline.results.problems import ListedProblem, ProblemList
+from trunkline.results.traffic import Load
+from trunkline.runtime.memory import Latest
+from trunkline.snapshot.outages import find_outages
+from trunkline.snapshot.server_problems import first_names, headline, server_problems
+
+MAINTENANCE_NOTICE = 7 * 86_400
+"""Maintenance is listed from this many seconds before its start."""
+
+
+@dataclass(frozen=True, slots=True)
+class ProblemSources:
+    """What the list is made from. No part is ever modified, so any thread may read it."""
+
+    published: EngineState
+    config: Config
+    """The newest documents."""
+    not_ready: Reason | None
+    """Why the node does not answer queries; None if it does."""
+    node_problems: Sequence[NodeProblem]
+    overloads: Sequence[Load]
+    flapping: Mapping[str, Flaps]
+
+
+@dataclass(frozen=True, slots=True)
+class _ServerProblems:
+    problems: Sequence[ListedProblem]
+    names_down: int
+    headline: Reason | None
+
+
+class ProblemLister:
+    """Makes the list when it is requested. Answers are examined once for each publication, and never delay one."""
+
+    def __init__(self) -> None:
+        self._lock = Lock()
+        self._latest = Latest[_ServerProblems]()
+
+    def list(self, sources: ProblemSources) -> ProblemList:
+        """All problems, the worst first. Blocks, so call it in a thread."""
+        with self._lock:
+            servers = self._latest.of((sources.published, sources.flapping), lambda: _examine(sources))
+        problems = [
+            *servers.problems,
+            *_node_problems(sources),
+            *_brake(sources.published, servers.problems),
+            *_overloads(sources),
+            *_maintenance(sources.config, time.time()),
+        ]
+        problems.sort(key=kinds.rank)
+        return ProblemList(
+            count=len(problems),
+            problems=tuple(problems),
+            kinds=Counter(problem.kind for problem in problems),
+            names_down=servers.names_down,
+            headline=str(servers.headline or ""),
+            headline_reason=servers.headline,
+        )
+
+
+def _examine(sources: ProblemSources) -> _ServerProblems:
+    published = sources.published
+    outages = find_outages(published.compiled, published.availability, published.dead_ends)
+    problems = server_problems(outages, published.incidents, sources.flapping, published.compiled.config)
+    return _ServerProblems(problems, *headline(outages))
+
+
+def _node_problems(sources: ProblemSources) -> Iterator[ListedProblem]:
+    """The problems that parts of the node have reported. What to do about them is in the details."""
+    if sources.not_ready:
+        yield kinds.ANSWERING.problem("not_ready", Reason("not_answering", cause=sources.not_ready))
+    for problem in sources.node_problems:
+        if problem.code != OVERLOAD:  # `_overloads` has a row for each address
+            kind = kinds.kind_of(problem.reason, problem.code)
+            yield kind.problem(problem.code, problem.reason, since=problem.since)
+
+
+def _brake(published: EngineState, listed: Iterable[ListedProblem]) -> Iterator[ListedProblem]:
+    """The brake, unless a row already says that it keeps failing servers in answers."""
+    held = published.held
+    if held and not any("brake_keeps_failing" in problem.summary_reason.codes for problem in listed):
+        yield kinds.NODE.problem("brake", Reason("brake_holds", cause=held.reason), since=held.since)
+
+
+def _overloads(sources: ProblemSources) -> Iterator[ListedProblem]:
+    since = next((problem.since for problem in sources.node_problems if problem.code == OVERLOAD), None)
+    for load in sources.overloads:
+        if load.warning:
+            is_overridden = load.name in sources.config.overrides
+            yield kinds.OVERLOAD.problem(
+                load.name, load.warning, since=since, addresses=[load.name], overridden=is_overridden
+            )
+
+
+def _maintenance(config: Config, now: float) -> Iterator[ListedProblem]:
+    """The work that starts soon, the earliest first. Addresses with the same start and reason share a row."""
+    addresses_by_work: dict[tuple[float, str], list[str]] = {}
+    for maintenance in config.maintenance.values():
+        starts = maintenance.starts.timestamp()
+        if starts <= now + MAINTENANCE_NOTICE:
+            addresses_by_work.setdefault((starts, maintenance.reason), []).append(maintenance.name)
+    for (starts, why), names in sorted(addresses_by_work.items()):
+        names.sort()
+        summary = Reason("maintenance_starts", servers=first_names(names), at=starts, why=why)
+        yield kinds.MAINTENANCE.problem(names[0], summary, addresses=names)
