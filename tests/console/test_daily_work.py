@@ -114,11 +114,11 @@ def test_lists_and_the_search_find_what_rows_show(
         page.get_by_label(t("Search"), exact=True).fill(typed)
         expect(page.locator(".domains .name")).to_have_text(names)
     console.go(page, "/addresses")
-    for typed, names in (("排空", ["server-unicom"]), ("Up Telecom", ["server-telecom"]), ("Drain", ["server-unicom"])):
+    for typed, names in (("摘除", ["server-unicom"]), ("Up Telecom", ["server-telecom"]), ("Drain", ["server-unicom"])):
         page.get_by_label(t("Search"), exact=True).fill(typed)
         expect(page.locator(".objects .name")).to_have_text(names)
     page.keyboard.press("Control+k")
-    for typed, expected in (("排空", "server-unicom"), ("广东电信", "cn_telecom_guangdong"), ("地址池", t("Pools"))):
+    for typed, expected in (("摘除", "server-unicom"), ("广东电信", "cn_telecom_guangdong"), ("地址池", t("Pools"))):
         page.get_by_role("combobox", name=t("Search everything")).fill(typed)
         expect(page.get_by_role("option").filter(has_text=expected)).to_have_count(1)
 

@@ -73,7 +73,7 @@ def test_a_drain_alerts_nobody_and_is_found_later_by_its_words_and_local_time(
         console.go(page, "/events")
         expect(entry(page, "filler 34")).to_be_visible()
         expect(entry(page, line)).to_have_count(0)
-        for text, shown in (("China Telecom", line), ("排空", "new disks"), ("中国电信", line), (local, local)):
+        for text, shown in (("China Telecom", line), ("摘除", "new disks"), ("中国电信", line), (local, local)):
             search(page, "of nobody")
             expect(page.locator(".timeline > li")).to_have_count(0)
             search(page, text)

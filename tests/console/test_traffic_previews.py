@@ -45,7 +45,7 @@ def check_failover(within: Locator, warning: str) -> None:
     ("options", "drain", "warning", "now"),
     [
         ({}, "Drain", rf"server-mobile would get {NUMBER} queries/s, \d+ % of its capacity of 1", "[1-9].* queries/s"),
-        ({"locale": "zh-CN", "viewport": PHONE}, "排空", "server-mobile 每秒将承担 .*容量（1）", "每秒 [1-9]"),
+        ({"locale": "zh-CN", "viewport": PHONE}, "摘除", "server-mobile 每秒将承担 .*容量（1）", "每秒 [1-9]"),
     ],
     ids=["en", "zh"],
 )

@@ -84,6 +84,8 @@ NOT_IN_GUIDES = {
     r"磁盘挂起": "磁盘 I/O 卡死",
     r"托管区|[该本]区(?!域)": "区域",
     r"配置文档": "配置、对象",
+    r"排空": "摘除",
+    r"画布": "拓扑",
     r"此处|它": "具体名称",
 }
 """Patterns that the guides avoid, and what to write instead."""

@@ -5,7 +5,7 @@ WORDS = {
     "will be created": "将被创建",
     "will be enabled": "将被启用",
     "will be disabled": "将被停用",
-    "will be drained": "将被排空",
+    "will be drained": "将被摘除",
     "will be forced down": "将被强制下线",
     "will be forced up": "将被强制上线",
     "was created": "已被创建",

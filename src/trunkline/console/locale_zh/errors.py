@@ -22,9 +22,9 @@ ERRORS = {
     "host_is_alias": "{owner} 的 {type} 记录指向别名 {host}：RFC 2181 不允许这样做，部分邮件服务器、递归解析器和其他客户端不会跟随 | 请将记录指向有 A 或 AAAA 记录的名称",
     "host_can_be_alias": "该接入域名可能返回 CNAME，但 {owner}[ 和另外 {more} 个名称]的 {type} 记录指向该域名：RFC 2181 不允许这样做，"
     "部分邮件服务器、递归解析器和其他客户端不会跟随 | 请使用 IP 地址池，或将记录指向其他名称",
-    "hint_not_steered": "{owner} 的 {type} 记录中的 {hint} 不参与调度：故障切换或排空后，使用该提示的客户端仍会访问原地址 | 请从记录中删除 {hint}",
-    "address_not_steered": "{name} 的 {type} 记录不参与调度：故障切换或排空后，使用该记录的客户端仍会访问原地址 | 请添加 {type} 类型的接入域名，或删除该记录",
-    "service_not_steered": "{name} 的 HTTPS 记录将浏览器指向不参与调度的 {host}：故障切换或排空后，浏览器仍会访问该主机 | 请将记录的目标写成 .",
+    "hint_not_steered": "{owner} 的 {type} 记录中的 {hint} 不参与调度：故障切换或摘除后，使用该提示的客户端仍会访问原地址 | 请从记录中删除 {hint}",
+    "address_not_steered": "{name} 的 {type} 记录不参与调度：故障切换或摘除后，使用该记录的客户端仍会访问原地址 | 请添加 {type} 类型的接入域名，或删除该记录",
+    "service_not_steered": "{name} 的 HTTPS 记录将浏览器指向不参与调度的 {host}：故障切换或摘除后，浏览器仍会访问该主机 | 请将记录的目标写成 .",
     "no_default": "没有成员设置全局默认线路，因此不属于任何线路的用户解析到第一个可用的成员 | 请为其中一个成员设置线路 default",
     "lines_ignored": "策略 {policy} 不使用线路 | 请选择策略 {policies: 或 }，或删去线路",
     "weights_ignored": "策略 {policy} 不使用权重 | 请选择策略 {policies: 或 }，或删去权重",

@@ -8,7 +8,7 @@ WORDS = {
     "while fewer do, users do not get this address": "达不到此要求时，不再向用户返回该地址",
     "Say why, so that others know when it may end.": "请填写原因，以便他人知道何时可以解除。",
     "Send alerts about it meanwhile": "在此期间仍发送相关告警",
-    "Drain": "排空",
+    "Drain": "摘除",
     "Put back …": "恢复…",
     "Put {name} back": "恢复 {name}",
     "Name, IP address, line or state": "名称、IP 地址、线路或状态",

@@ -36,7 +36,7 @@ WORDS = {
     "Degraded": "部分异常",
     "Down": "异常",
     "Disabled": "已停用",
-    "Draining": "排空中",
+    "Draining": "摘除中",
     "Not monitored": "未监控",
     "Unknown": "未知",
     "{count} s ago": "{count} 秒前",
@@ -101,7 +101,7 @@ WORDS = {
     "Show {count} more": "再显示 {count} 个",
     "Down, but still in answers": "不可用，但仍在应答中",
     "Nothing to answer with": "无可用地址",
-    "Canvas": "画布",
+    "Canvas": "拓扑",
     "{count} access domains": "{count} 个接入域名",
     "and {count} more access domains": "另有 {count} 个接入域名",
     # Get started

@@ -44,7 +44,7 @@ WORDS = {
     "Plan maintenance": "安排维护",
     "Plan maintenance …": "安排维护…",
     "Cancel the maintenance of {name}": "取消 {name} 的维护",
-    "The address is drained for this time. It causes no alert, unless no working server is left.": "该地址在这段时间内排空。除非因此没有可用的服务器，否则不发送告警。",
+    "The address is drained for this time. It causes no alert, unless no working server is left.": "该地址在这段时间内摘除。除非因此没有可用的服务器，否则不发送告警。",
     # History
     "Revision {n}": "配置版本 {n}",
     "Undo revision {n}": "撤销配置版本 {n}",

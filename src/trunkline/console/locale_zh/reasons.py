@@ -118,7 +118,7 @@ REASONS = {
     "access_domain_empty": "接入域名 {access_domain} 没有已启用的地址",
     "deleted": "已删除",
     "zone_records": "区域[ {zone} ]的记录",
-    "drain_or_disable": "{pools:、}排空或不可用时，该客户端解析到 {drained:、}；停用时解析到 {disabled:、}",
+    "drain_or_disable": "{pools:、}摘除或不可用时，该客户端解析到 {drained:、}；停用时解析到 {disabled:、}",
     # The health of addresses, pools and access domains
     "disabled": "已停用",
     "not_monitored": "未监控",
@@ -136,7 +136,7 @@ REASONS = {
     "judgement_met": "{cause}；仍满足 {judgement}",
     "forced": "[由 {by} ]强制{state}：{why}[；检查失败（{cause}）]",
     "silenced": "{cause}；已[由 {by} ]静默至 {at}：{why}",
-    "draining": "[自 {at} 起][由 {by} ]排空：{why}[；检查失败（{cause}）]",
+    "draining": "[自 {at} 起][由 {by} ]摘除：{why}[；检查失败（{cause}）]",
     "manual": "手动设为 {status}[；检查失败（{cause}）]",
     "no_enabled_address": "没有已启用的地址",
     "all_addresses_available": "全部地址可用",
@@ -168,7 +168,7 @@ REASONS = {
     "effect": "影响 {count} 个接入域名[，其中 {unavailable} 个没有可用地址][：{changes:；}][；另有 {more} 种变化]",
     "effect_unavailable": "{count} 个接入域名没有可用地址[：{changes:；}][；另有 {more} 种变化]",
     "left_without_address": "{count} 个接入域名将没有可用地址：{name}[ 和另外 {more} 个]。"
-    "将向用户返回兜底应答，默认是异常或已排空的地址",
+    "将向用户返回兜底应答，默认是异常或已摘除的地址",
     "clients_now_get": "{lines:、}[和另外 {other_lines} 条]线路的用户现在解析到 {after:、}[ 和另外 {more} 个地址]"
     "[（其中 {count} 个）]",
     "clients_still_get": "{lines:、}[和另外 {other_lines} 条]线路的用户仍然解析到 {after:、}[ 和另外 {more} 个地址]"
