@@ -1,0 +1,118 @@
+"""Chains: groups of servers in the order of failover.
+
+BIG-IP draws among pools that have chains of their own. An access domain has one level less, so such a draw is
+rewritten as a single chain.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from fractions import Fraction
+from itertools import zip_longest
+from math import lcm
+
+from trunkline.providers.answers import Group, Server
+
+Chain = tuple[Group, ...]
+Draw = Sequence[tuple[int, Chain]]
+"""Chains with their weights. One of those that have an available server is drawn."""
+
+
+def without_weight(server: Server) -> Server:
+    """The server with the weight 1, so that it equals the same server in another group."""
+    return server if server.weight == 1 else replace(server, weight=1)
+
+
+def group_of(servers: Iterable[Server], policy: str, name: str) -> Group:
+    """A group in a form in which groups that answer alike are equal."""
+    members = tuple(servers)
+    if len(members) > 1 and policy == "weight":
+        return Group(members, policy=policy, name=name)
+    unweighted = tuple(dict.fromkeys(map(without_weight, members)))
+    return Group(unweighted, policy=policy if len(unweighted) > 1 else "sequence", name=name)
+
+
+def without_repeats(groups: Iterable[Group]) -> Chain:
+    """The chain without servers that an earlier group has too: they are down by the time of the later group."""
+    earlier: set[Server] = set()
+    chain = []
+    for group in groups:
+        servers = [server for server in group.servers if without_weight(server) not in earlier]
+        earlier.update(map(without_weight, servers))
+        if servers:
+            chain.append(group_of(servers, group.policy, group.name))
+    return tuple(chain)
+
+
+def can_fail(groups: Iterable[Group]) -> bool:
+    """Whether all servers can be down."""
+    return all(server.checks for group in groups for server in group.servers)
+
+
+def as_one_group(chain: Chain) -> Group | None:
+    """A group that answers like the whole chain; None if there is none."""
+    if len(chain) == 1:
+        return chain[0]
+    servers = [server for group in chain for server in group.servers]
+    has_repeats = len({server.endpoint for server in servers}) < len(servers)
+    if has_repeats or any(group.policy != "sequence" or group.type != chain[0].type for group in chain):
+        return None
+    return group_of(servers, "sequence", chain[0].name)
+
+
+def merged(draw: Draw) -> Chain:
+    """One chain for a draw: the first choices of all its chains, then their second choices, and so on."""
+    if len(draw) == 1:
+        return draw[0][1]
+    weights = [weight for weight, _ in draw]
+    groups: list[Group] = []
+    for level in zip_longest(*(_levels(chain) for _, chain in draw)):
+        by_type: dict[str, list[tuple[int, Group]]] = {}
+        for weight, group in zip(weights, level, strict=True):
+            if group is not None:
+                by_type.setdefault(group.type, []).append((weight, group))
+        groups += map(_merged_groups, by_type.values())
+    return without_repeats(groups)
+
+
+def merges_exactly(draw: Draw) -> bool:
+    """Whether the merged chain answers like the draw in every state of health."""
+    if len(draw) == 1:
+        return True
+    has_one_type = len({chain[0].type for _, chain in draw}) == 1
+    return has_one_type and all(_keeps_its_share(_levels(chain)) for _, chain in draw)
+
+
+def _keeps_its_share(levels: Chain) -> bool:
+    first = levels[0]
+    if first.policy == "round_robin":
+        return False
+    return not first.has_checks or (len(levels) == 1 and len(first.servers) == 1)
+
+
+def _levels(chain: Chain) -> Chain:
+    """A chain that has a group for each server of a sequence."""
+    levels = []
+    for group in chain:
+        if group.policy == "sequence":
+            levels += [replace(group, servers=(server,)) for server in group.servers]
+        else:
+            levels.append(group)
+    return tuple(levels)
+
+
+def _merged_groups(groups: Sequence[tuple[int, Group]]) -> Group:
+    if len(groups) == 1:
+        return groups[0][1]
+    shares: dict[Server, Fraction] = {}
+    for weight, group in groups:
+        total = sum(server.weight for server in group.servers)
+        for server in group.servers:
+            unweighted = without_weight(server)
+            shares[unweighted] = shares.get(unweighted, Fraction()) + Fraction(weight * server.weight, total)
+    scale = lcm(*(share.denominator for share in shares.values()))
+    servers = [replace(server, weight=int(share * scale)) for server, share in shares.items()]
+    returns_all = all(group.policy == "round_robin" for _, group in groups)
+    name = " + ".join(dict.fromkeys(group.name for _, group in groups))
+    return group_of(servers, "round_robin" if returns_all else "weight", name)
