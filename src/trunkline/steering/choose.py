@@ -318,8 +318,9 @@ def _choose_available(
 ) -> Choices:
     """Chooses among the available pools and addresses.
 
-    The answer depends only on the best line in each list. Classes of clients with the same best lines share one choice.
-    `down` is recorded in each choice, and its explanation begins with `first_steps`.
+    The answer depends only on the best line among the pools, and on the best line in each chosen pool. Classes of
+    clients with the same best lines share one choice. `down` is recorded in each choice, and its explanation begins
+    with `first_steps`.
     """
     pool_list = CandidateList(domain, members, config)
     address_lists = {}
@@ -328,11 +329,15 @@ def _choose_available(
             pool = config.pools[member.name]
             addresses = address_members(pool, config, availability.addresses)
             address_lists[pool.name] = CandidateList(pool, addresses, config)
-    lists = [pool_list, *address_lists.values()]
+    lists_with_lines: dict[str | None, list[CandidateList]] = {}  # of the chosen pools, by the best line among pools
     choices = Choices()
     by_best_lines: dict[tuple[str | None, ...], Choice] = {}
     for lines in views:
-        best_lines = tuple([candidates.best(lines) for candidates in lists])
+        pool_line = pool_list.best(lines)
+        if pool_line not in lists_with_lines:
+            pools = pool_list.pick(pool_line, parent_lines=domain.parent_lines).members
+            lists_with_lines[pool_line] = [address_lists[pool.name] for pool in pools if address_lists[pool.name].lines]
+        best_lines = pool_line, *[addresses.best(lines) for addresses in lists_with_lines[pool_line]]
         if best_lines not in by_best_lines:
             by_best_lines[best_lines] = _choose(domain, pool_list, address_lists, lines, config, down, first_steps)
         choices[tuple(lines)] = by_best_lines[best_lines]
