@@ -8,6 +8,9 @@ from tests.support.given import KNOWN_LINES, address, addresses, config, domain,
 from trunkline.documents.check import check
 from trunkline.documents.config import Key
 from trunkline.documents.document import Document
+from trunkline.documents.settings import Settings
+from trunkline.lines.catalogue import catalogue
+from trunkline.store.document_codec import body_of
 
 HOME = zone("example.com")
 NAMES = ["a", "b", "c"]
@@ -60,6 +63,22 @@ def test_settings_cannot_exceed_the_limit_of_the_engine(
 def test_many_access_domains_share_a_pool_by_default() -> None:
     domains = [domain(f"d{number}.example.com", ["P"]) for number in range(200)]
     assert problems(HOME, pool("P", ["a"]), address("a"), domains) == []
+
+
+def test_the_defaults_allow_a_pool_for_each_line_with_a_shared_server_and_monitor() -> None:
+    lines = list(catalogue())
+    servers = [address(line, f"2001:db8::{number:x}", monitors=["web"]) for number, line in enumerate(lines)]
+    pools = [pool(line, [line, "spare"], type="IPv6") for line in lines]
+    refs = [{"pool": line, "lines": [line]} for line in lines]
+    steered = domain(pools=refs, type="AAAA", policy="source_nearest")
+    everything = pool("all", lines, type="IPv6")
+    assert problems(HOME, monitor("web"), servers, address("spare", "2001:db8:1::1"), pools, everything, steered) == []
+
+
+def test_a_store_has_only_the_limits_that_an_operator_changed() -> None:
+    """So a release with other defaults applies them to stores of earlier releases."""
+    from_a_client = Settings.model_validate(limits(addresses_per_pool=7).model_dump(mode="json"))
+    assert body_of(from_a_client) == {"limits": {"addresses_per_pool": 7}}
 
 
 def test_equal_ports_count_once() -> None:

@@ -114,12 +114,13 @@ Days = Annotated[int, Field(strict=True, ge=1, le=36_500)]
 
 
 class Limits(Part):
-    """Limits on references between objects. By default any number of access domains can refer to a pool."""
+    """Limits on references between objects. By default only the lengths of lists are limited: any number of objects can
+    refer to a pool, an address or a monitor."""
 
     pools_per_access_domain: Limit = Field(1000, description="pools that one access domain refers to")
     addresses_per_pool: Limit = Field(1000, description="addresses that one pool refers to")
-    monitors_per_address: Limit = Field(10, description="monitors that one address refers to")
-    ports_per_address: Limit = Field(5, description="different ports at which one address is checked")
+    monitors_per_address: Limit = Field(100, description="monitors that one address refers to")
+    ports_per_address: Limit = Field(100, description="different ports at which one address is checked")
     references_per_monitor: Limit = Field(NO_LIMIT, description="addresses that refer to one monitor")
     references_per_pool: Limit = Field(NO_LIMIT, description="access domains that refer to one pool")
     references_per_address: Limit = Field(NO_LIMIT, description="pools that refer to one address")
