@@ -78,6 +78,10 @@ BENCHMARKS = {
         "the delay of health checks: 2,000 addresses, each checked every 2 s, on one core",
         "python -m probing",
     ),
+    "references": Benchmark(
+        "long lists, and much-used addresses and monitors: apply, failover and memory; fails on a wrong answer",
+        "python -m references",
+    ),
     "scale": Benchmark(
         "a million names (start, memory, changes), and two threads; fails if a target is missed",
         "python -m scale",

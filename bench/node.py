@@ -162,7 +162,7 @@ def _flip(node: Node, web: subprocess.Popen[str]) -> None:
             carrier = CARRIERS[number // 2 % len(CARRIERS)]
             down = frozenset() if number % 2 else frozenset({endpoint(carrier, group)})
             set_down(web, down)
-            changed_at = _await_answer(client, (name_of(group), CLIENTS[carrier]), expected(group, carrier, down))
+            changed_at = await_answer(client, (name_of(group), CLIENTS[carrier]), expected(group, carrier, down))
             took.append((changed_at - _since(node, f"{carrier}-{group}")) * 1000)
             refuse_wrong(client.query_all(questions()), down)
     times = ", ".join(f"{milliseconds:.1f}" for milliseconds in took)
@@ -215,7 +215,7 @@ def _restart(node: Node) -> None:
         began = time.perf_counter()
         node.start()
         with DnsClient(node.dns) as client:
-            _await_answer(client, (name_of(42), CLIENTS["telecom"]), expected(42, "telecom"))
+            await_answer(client, (name_of(42), CLIENTS["telecom"]), expected(42, "telecom"))
             took = time.perf_counter() - began
         with DnsClient(node.dns) as client:
             refuse_wrong(client.query_all(questions()))
@@ -240,7 +240,7 @@ def refuse_wrong(answers: Mapping[Question, str], down: frozenset[str] = frozens
         raise SystemExit(f"{len(wrong)} of {len(answers)} answers are wrong, such as {next(iter(wrong.items()), None)}")
 
 
-def _await_answer(client: DnsClient, question: Question, wanted: str) -> float:
+def await_answer(client: DnsClient, question: Question, wanted: str) -> float:
     """Waits for this answer; returns the time when it came, in seconds since the epoch."""
     deadline = time.monotonic() + WAIT_TIMEOUT
     while client.query(question, timeout=0.05) != wanted:
