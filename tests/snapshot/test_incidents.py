@@ -19,12 +19,12 @@ from tests.support.given import (
     override,
     pool,
 )
-from tests.support.random_configs import Situation, situations
+from tests.support.random_configs import ADDRESSES, HOSTS, Situation, situations, some
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.results.answers import Incident
 from trunkline.snapshot.compile import Compiler
-from trunkline.snapshot.incidents import find_incidents
+from trunkline.snapshot.incidents import find_effects, find_incidents
 
 NEAR = {"policy": "source_nearest"}
 ON_LINES = (
@@ -168,3 +168,11 @@ def test_every_address_that_is_down_is_one_incident(situation: Situation) -> Non
     ) == sorted(down & enabled)
     for incident in incidents:
         assert incident.unavailable <= incident.access_domains <= len(compiled.choices)
+
+
+@given(situations(), some([*ADDRESSES, *HOSTS, "deleted"]))
+def test_the_effects_of_some_addresses_are_as_in_their_incidents(situation: Situation, asked: frozenset[str]) -> None:
+    compiled = Compiler(carriers()).compile(situation.config, situation.availability)
+    all_incidents = find_incidents(compiled, situation.availability, {})
+    expected = {row.name: row.effect_reason for row in all_incidents if row.kind == "address" and row.name in asked}
+    assert find_effects(compiled, situation.availability, asked) == expected

@@ -271,3 +271,29 @@ def test_a_location_refers_to_its_custom_line():
     assert [(referrer.kind, referrer.key) for referrer in references(config, "line", "office").referrers] == [
         ("place", "m")
     ]
+
+
+@pytest.mark.parametrize(
+    ("broken", "server", "rule"),
+    [
+        ({("mobile", "first")}, "second", "source_nearest"),
+        ({("mobile", "first"), ("mobile", "second")}, "first", "source_nearest"),
+        ({("mobile", "second"), *((carrier, "first") for carrier in CARRIERS)}, "second", "source_nearest"),
+        ({(carrier, name) for carrier in CARRIERS for name in ("first", "second")}, "first", "as_if_up"),
+    ],
+    ids=["one path", "both paths", "one server and the other path", "both servers"],
+)
+def test_as_if_up_prefers_a_pool_of_the_own_line_that_other_locations_reach(broken, server, rule):
+    lines = {"first": "mobile", "second": "mobile", "other": "telecom"}
+    refs = [{"pool": name, "lines": [line]} for name, line in lines.items()]
+    steered = given.domain(pools=refs, policy="source_nearest", all_down="as_if_up")
+    pools = [given.pool(name, [name]) for name in lines]
+    config = given.config(
+        given.monitor(), given.addresses(*lines, monitors=["web"]), pools, steered, LOCATIONS, BY_LINE
+    )
+    availability = judged(config, broken)
+    choice = choose.choose(steered, ("mobile",), config, availability)
+    assert (choice.pools[0].name, choice.rule) == (server, rule)
+    incidents = find_incidents(Compiler(TABLE).compile(config, availability), availability, {})
+    assert incidents[0].access_domains == 1
+    assert incidents[0].unavailable == (rule == "as_if_up")

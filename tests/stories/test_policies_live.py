@@ -1,12 +1,15 @@
 """The rules of the cloud model, with real servers, checks and queries. Those of the tutorial are in test_failover.py
 and test_carriers.py, weights in tests/conformance."""
 
+import shutil
+import subprocess
 from collections.abc import Iterator
 
 import pytest
 
 from tests.stories.live_setup import NAME, ONE, PLAIN, THREE, TWO, Setup, pool, set_up
 from tests.support.processes import CLIENTS, addresses_of
+from tests.support.waiting import eventually
 from trunkline.results.status import AddressStatus
 
 PRIMARY = pool("P1", "one")
@@ -181,6 +184,31 @@ def test_with_all_down_the_configured_fallback_is_answered(
     setup.get(TWO)
     setup.fail("two")
     setup.get(*wanted)
+
+
+@pytest.mark.skipif(shutil.which("dig") is None, reason="dig is not installed")
+def test_as_if_up_keeps_a_line_on_its_dead_server_and_says_so(setup: Setup) -> None:
+    def dig(client: str) -> list[str]:
+        command = ["dig", "@127.0.0.1", "-p", f"{setup.node.dns}", NAME, "+short", f"+subnet={client}/32"]
+        return subprocess.run(command, capture_output=True, text=True, check=True).stdout.split()
+
+    mobile = [pool(name, server, reference={"lines": ["mobile"]}) for name, server in (("M1", "one"), ("M2", "two"))]
+    unicom = pool("U", "three", reference={"lines": ["unicom"]})
+    setup.apply(*mobile, unicom, policy="source_nearest", all_down="as_if_up")
+    setup.fail("one")
+    setup.get(TWO, client=MOBILE)
+    simulation = setup.node.run("simulate", "--address", "two").stdout
+    assert f"clients on mobile would have nothing available, and get {ONE} (as_if_up)" in " ".join(simulation.split())
+    setup.fail("two")
+    setup.get(ONE, client=MOBILE)
+    assert (dig(MOBILE), dig(BEIJING_UNICOM), dig("8.8.8.8")) == ([ONE], [THREE], [THREE])
+    assert "(as_if_up)" in setup.node.run("explain", NAME, "--from", MOBILE).stdout
+    status = (
+        f"1 access domain without an available address: clients on default now get {THREE}; clients on mobile still"
+    )
+    eventually(lambda: " ".join(setup.node.run("status").stdout.split()), lambda printed: status in printed)
+    setup.fail("three")
+    assert (dig(MOBILE), dig(BEIJING_UNICOM)) == ([ONE], [THREE])
 
 
 def test_with_all_down_servfail_makes_resolvers_try_another_server(setup: Setup) -> None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cache, cached_property, partial
 from itertools import count
@@ -13,7 +13,7 @@ from trunkline.documents.access_domain import SteeringSettings
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, Event, Severity
 from trunkline.documents.line_names import lines_in
-from trunkline.health.availability import Availability, lines_without_pool
+from trunkline.health.availability import Availability, missed_pools
 from trunkline.health.by_line import main_lines
 from trunkline.health.events import (
     MAX_LISTED_NAMES,
@@ -32,7 +32,6 @@ from trunkline.health.events import (
 from trunkline.health.status import Health
 from trunkline.lines.catalogue import DEFAULT, chain
 from trunkline.reasons.reason import Reason
-from trunkline.results.answers import Incident
 from trunkline.results.traffic import Load
 from trunkline.runtime.logs import log
 
@@ -56,8 +55,8 @@ class Situation:
 
     config: Config = field(default_factory=Config)
     availability: Availability = field(default_factory=Availability)
-    incidents: Callable[[], Iterable[Incident]] = tuple
-    """Returns the incidents that the console's Home page shows."""
+    effects: Callable[[Collection[str]], Mapping[str, Reason]] = lambda addresses: {}
+    """Returns what clients get instead, for those of the addresses that fail."""
     overloads: Callable[[], Sequence[Load]] = tuple
     """Returns the loads of the addresses that are above their capacity."""
     is_reached: Callable[[str, str], bool] = lambda address, line: True
@@ -68,11 +67,6 @@ class Situation:
         """The result of `overloads`, computed once for all simultaneous alerts."""
         return self.overloads()
 
-    @cached_property
-    def effects(self) -> Mapping[str, Reason]:
-        """What clients get instead, for each address that is not available."""
-        return {incident.name: incident.effect_reason for incident in self.incidents() if incident.kind == "address"}
-
 
 def alerts_for(changes: Iterable[StatusChange], situation: Situation, gate: Gate, now: float) -> list[Alert]:
     """The alerts for these changes, and for earlier changes that the `gate` has delayed until now.
@@ -80,7 +74,7 @@ def alerts_for(changes: Iterable[StatusChange], situation: Situation, gate: Gate
     An internal error in one alert does not prevent the others.
     """
     ready_changes = gate.ready(changes, situation.config, situation.availability, now)
-    events = {change.subject: change.event for change in ready_changes}
+    impacts = _Impacts(ready_changes, situation)
     # The "users" of pools are the access domains that refer to them. Cached, because many addresses of a pool may fail
     # at once.
     users_of_pools = cache(partial(users_of, config=situation.config))
@@ -88,7 +82,7 @@ def alerts_for(changes: Iterable[StatusChange], situation: Situation, gate: Gate
     for change in ready_changes:
         try:
             users = users_of_pools(pools_of(change.subject, situation.config))
-            alerts.append(_alert(change, users, events, situation, gate))
+            alerts.append(_alert(change, users, impacts, situation.config, gate))
         except Exception:
             log.exception(f"internal error: cannot create the alert {change.event} for {' '.join(change.subject)}")
     return alerts
@@ -106,11 +100,10 @@ Events = Mapping[SubjectKey, Event]
 """Simultaneous events, by the kind and name of their subject."""
 
 
-def _alert(change: StatusChange, users: Users, events: Events, situation: Situation, gate: Gate) -> Alert:
-    config = situation.config
+def _alert(change: StatusChange, users: Users, impacts: _Impacts, config: Config, gate: Gate) -> Alert:
     event = change.event
     kind, key = change.subject
-    impact = _impact(change, users, events, situation)
+    impact = impacts.of(change, users)
     flapping_window = config.settings.alerts.flapping_seconds
     is_held_failure = change.status.held and event in BAD  # the brake keeps answers from reacting to it
     is_critical = impact.without_server or is_held_failure
@@ -121,7 +114,7 @@ def _alert(change: StatusChange, users: Users, events: Events, situation: Situat
     recipient_groups = () if decision.not_sent else recipients(event, users, config)
     groups = _subscribed_groups(recipient_groups, event, decision.severity, config)
     alert = Alert.of(next(_temporary_numbers), change.status.at, event, kind, key, message, groups, decision.severity)
-    causes = _causing_addresses(change, events, config)
+    causes = _causing_addresses(change, impacts.events, config)
     not_sent = decision.not_sent
     if not_sent and change.is_planned and not config.silences.keys().isdisjoint(_addresses(change, config)):
         not_sent = Reason("unsent_while_silenced")
@@ -149,48 +142,59 @@ def _addresses(change: StatusChange, config: Config) -> list[str]:
     return _members(change, config) if kind == "pool" else [key]
 
 
-def _impact(change: StatusChange, users: Users, events: Events, situation: Situation) -> Impact:
-    """What a change means for the clients of the access domains in `users`."""
-    config = situation.config
-    pool_statuses = situation.availability.pools
-    own_pools = set(pools_of(change.subject, config))
-    kind, _ = change.subject
-    is_problem = change.event in BAD
-    differed_by_line = change.before is not None and bool(change.before.lines)
-    if is_problem and is_degraded(kind, change.status):
-        return Impact()
-    if differed_by_line and not is_problem:
-        return Impact(unconfirmed_lines=_unconfirmed_lines(change, situation))
+class _Impacts:
+    """Determines what simultaneous changes mean for clients. Thousands of them may concern the same access domains, so
+    what they have in common is computed once."""
 
-    def lacks_server(settings: SteeringSettings) -> bool:
-        """For a failure: whether these settings have no available pool now, for all clients or for those of a line
-        that the subject could serve. For a recovery: whether that was so until now."""
-        pool_names = [ref.pool for ref in settings.pools if ref.pool in pool_statuses]
-        available_now = {name for name in pool_names if pool_statuses[name].anywhere.available}
+    def __init__(self, changes: Sequence[StatusChange], situation: Situation) -> None:
+        self.events: Events = {change.subject: change.event for change in changes}
+        self._changes = changes
+        self._situation = situation
+        self._missed_pools = cache(self._find_missed_pools)
+
+    def of(self, change: StatusChange, users: Users) -> Impact:
+        """What a change means for the clients of the access domains in `users`."""
+        situation = self._situation
+        kind, _ = change.subject
+        is_problem = change.event in BAD
+        differed_by_line = change.before is not None and bool(change.before.lines)
+        if is_problem and is_degraded(kind, change.status):
+            return Impact()
+        if differed_by_line and not is_problem:
+            return Impact(unconfirmed_lines=_unconfirmed_lines(change, situation))
+        pools = frozenset(pools_of(change.subject, situation.config))
+        domains_without_server = sum(
+            domain_count
+            for settings, domain_count in users.settings.items()
+            if settings.enabled and not pools.isdisjoint(self._missed_pools(settings, is_problem))
+        )
+        if not is_problem:
+            return Impact(domains_without_server, None, ())
+        effects = {self._effects[name] for name in _addresses(change, situation.config) if name in self._effects}
+        common_effect = effects.pop() if len(effects) == 1 else None
+        return Impact(domains_without_server, common_effect, _overloads(users, situation))
+
+    @cached_property
+    def _effects(self) -> Mapping[str, Reason]:
+        """What clients get instead, for the addresses that the failures are about."""
+        failures = (change for change in self._changes if change.event in BAD)
+        names = {name for change in failures for name in _addresses(change, self._situation.config)}
+        return self._situation.effects(names)
+
+    def _find_missed_pools(self, settings: SteeringSettings, is_problem: bool) -> frozenset[str]:
+        """For failures: the pools for lack of which clients get the fallback now. For recoveries: the pools for lack of
+        which they got it until now."""
+        config = self._situation.config
+        statuses = self._situation.availability.pools
+        names = [ref.pool for ref in settings.pools if ref.pool in statuses]
+        available = {name for name in names if statuses[name].anywhere.available}
         if is_problem:
-            return not available_now or _serve_more_lines(own_pools, available_now, settings, config)
-        available_before = {
-            name for name in available_now if events.get(("pool", name)) is not Event.ADDR_POOL_AVAILABLE
-        }
-        if available_now and not available_before:
-            return True
-        return _serve_more_lines(own_pools & available_now, available_before, settings, config)
-
-    domains_without_server = sum(
-        domain_count for settings, domain_count in users.settings.items() if settings.enabled and lacks_server(settings)
-    )
-    if not is_problem:
-        return Impact(domains_without_server, None, ())
-    addresses = _addresses(change, config)
-    effects = {situation.effects[name] for name in addresses if name in situation.effects}
-    common_effect = effects.pop() if len(effects) == 1 else None
-    return Impact(domains_without_server, common_effect, _overloads(users, situation))
-
-
-def _serve_more_lines(pools: set[str], other_pools: set[str], settings: SteeringSettings, config: Config) -> bool:
-    """Whether `pools` serve a line whose clients get the fallback while only `other_pools` are available."""
-    lines = lines_without_pool(settings, config, other_pools)
-    return bool(lines) and lines != lines_without_pool(settings, config, other_pools | pools)
+            return missed_pools(settings, config, available)
+        recovered = {name for name in available if self.events.get(("pool", name)) is Event.ADDR_POOL_AVAILABLE}
+        if not recovered:
+            return frozenset()
+        missed_before = missed_pools(settings, config, available - recovered)
+        return missed_before if recovered == available else missed_before & recovered
 
 
 def _overloads(users: Users, situation: Situation) -> tuple[Reason, ...]:

@@ -180,11 +180,14 @@ def _render_simulation(result: Simulation, *, list_all: bool) -> Output:
     max_rows = None if list_all else MAX_ROWS
     for group in groups_of(result.own_lines_lost, list_all=list_all)[:max_rows]:
         answer = f"{', '.join(group.row.after)} ({group.row.rule_name})"
-        text = f"clients on {group.row.line} would lose their own line, and get {answer}"
+        loss = "have nothing available" if group.row.rule_name == "as_if_up" else "lose their own line"
+        text = f"clients on {group.row.line} would {loss}, and get {answer}"
         yield Text(f"{first_names(group.access_domains)}: {text}", "yellow")
     for fallback in groups_of(result.fallen_back, list_all=list_all)[:max_rows]:
         answer = f"{', '.join(fallback.row.after) or 'nothing'} ({fallback.row.rule_name})"
-        yield Text(f"{first_names(fallback.access_domains)} would have nothing available, and answer {answer}", "red")
+        extent = " on some lines" if "nothing_on_own_lines" in fallback.row.reason.codes else ""
+        text = f"would have nothing available{extent}, and answer {answer}"
+        yield Text(f"{first_names(fallback.access_domains)} {text}", "red")
     yield from render_loads(result.traffic)
     yield ""
     changes = count(len(result.answers), "steered answer")

@@ -249,6 +249,19 @@ def lines_without_pool(domain: SteeringSettings, config: Config, available_pools
     return [line for line in unserved if not domain.parent_lines or served_lines.isdisjoint(ancestors(line))]
 
 
+def missed_pools(domain: SteeringSettings, config: Config, available_pools: Collection[str]) -> frozenset[str]:
+    """The pools that could serve the clients who get the fallback. `available_pools` are those of this access domain
+    that are available."""
+    if not available_pools:
+        return frozenset(ref.pool for ref in domain.pools)
+    unserved = lines_without_pool(domain, config, available_pools)
+    if not unserved:
+        return frozenset()
+    wider = [wider_line for line in unserved for wider_line in ancestors(line)] if domain.parent_lines else []
+    lines = {*unserved, *wider, DEFAULT}
+    return frozenset(ref.pool for ref in domain.pools if not lines.isdisjoint(map(canonical, ref.lines)))
+
+
 class DomainStatuses(Mapping[str, Status]):
     """The status of each access domain, by key. A status is determined when it is read, once for all access domains
     that have the same settings. For the keys in `exceptions`, the status in that mapping is returned instead."""

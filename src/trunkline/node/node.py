@@ -19,7 +19,7 @@ from __future__ import annotations
 import asyncio
 import platform
 import time
-from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping, Sequence, Set
+from collections.abc import AsyncIterator, Awaitable, Callable, Collection, Iterable, Mapping, Sequence, Set
 from contextlib import asynccontextmanager
 from functools import partial
 from pathlib import Path
@@ -74,12 +74,12 @@ from trunkline.probes.prober import Prober
 from trunkline.probes.scheduler import MAX_CONCURRENT_CHECKS
 from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason, several
-from trunkline.results.answers import Incident
 from trunkline.results.checks import TaskState
 from trunkline.results.logs import DeliveryResult
 from trunkline.runtime.destinations import DEFAULT, Destinations
 from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import restart_on_error
+from trunkline.snapshot.incidents import find_effects
 from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity
 from trunkline.store.contract import Edit, Store
 
@@ -206,7 +206,7 @@ class Node:
         self._delivery = Delivery(self._note_delivered, send=send_alert)
         """Sends alerts, and repeats failed attempts."""
         name = platform.node() if place == "here" else place
-        situation = Situation(incidents=self._incidents, overloads=self.overload.overloads, is_reached=self._is_reached)
+        situation = Situation(effects=self._effects, overloads=self.overload.overloads, is_reached=self._is_reached)
         self._event_log = EventLog(self._delivery, lambda: self.config, self.problems, node=name, situation=situation)
         """Turns changes of health, answers and problems into alerts and log entries."""
         self._event_log.on_flapping = self._flapping_changed
@@ -568,8 +568,9 @@ class Node:
     def _log_update(self, update: EngineUpdate) -> None:
         self._event_log.take(update)
 
-    def _incidents(self) -> Sequence[Incident]:
-        return self.publisher.published.incidents
+    def _effects(self, addresses: Collection[str]) -> Mapping[str, Reason]:
+        published = self.publisher.published
+        return find_effects(published.compiled, published.availability, addresses)
 
     def _is_reached(self, name: str, line: str) -> bool:
         """Whether a location on the line has a current, successful result for the address."""

@@ -72,7 +72,8 @@ class Incident:
 
     `since`           when the state began, in seconds since the epoch; None if that is unknown
     `access_domains`  the number of affected access domains
-    `unavailable`     how many of the affected access domains have no available address
+    `unavailable`     how many of the affected access domains have no available address; with `all_down: as_if_up`,
+                      it is enough that the clients of one line have none
     `examples`        the names of the first few affected access domains
     `effect`          a sentence that sums up what clients get, with the most frequent of the `changes`
     `lines`           the lines for which an address is down, if it is not down for all lines

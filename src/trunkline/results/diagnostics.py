@@ -107,7 +107,8 @@ class LostLine:
 
 @dataclass(frozen=True)
 class Fallback:
-    """An access domain that would have nothing available, and what it would answer then."""
+    """An access domain that would have nothing available, and what it would answer then. With the rule `as_if_up`, that
+    may concern only some lines; the answer is then for one of them."""
 
     access_domain: str
     rule: str

@@ -17,15 +17,15 @@ from typing import NamedTuple
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.node_documents import ActiveMember, Ranking
-from trunkline.health.availability import NO_ENABLED_ADDRESS, Availability, can_serve, domain_status
+from trunkline.health.availability import NO_ENABLED_ADDRESS, Availability, can_serve, domain_status, missed_pools
 from trunkline.health.status import DISABLED, Health, Status
 from trunkline.lines.catalogue import DEFAULT, ancestors
 from trunkline.reasons.reason import Reason
 from trunkline.results.answers import AnswerEffect, Incident, State
 from trunkline.snapshot.compile import AnswerKey, Choices, Compiled, answer_key
 from trunkline.snapshot.dead_ends import causes, find_dead_ends
-from trunkline.steering.choice import Choice
-from trunkline.steering.choose import choose_for_each
+from trunkline.steering.choice import FALLBACK_RULES, Choice
+from trunkline.steering.choose import NOTHING_FOR_LINE, choose_for_each
 
 MAX_EXAMPLES = 5
 """The maximum number of access domains that are listed for an incident."""
@@ -62,11 +62,11 @@ def find_incidents(compiled: Compiled, availability: Availability, held: Mapping
     `held` has their present status.
     """
     config = compiled.config
-    addresses = dict(_address_causes(config, availability, held))
+    addresses = dict(_address_causes(config, availability.addresses, held))
     pools = dict(_pool_causes(config))
-    address_effects, pool_effects = EffectFinder(compiled, availability, addresses.keys()).effects(pools)
-    degraded = {name: cause for name, cause in _degraded(availability) if name not in addresses}
-    degraded_effects, _ = EffectFinder(compiled, availability, degraded.keys()).effects(())
+    address_effects, pool_effects = EffectFinder(compiled, availability, addresses).effects(addresses, pools)
+    degraded = {name: cause for name, cause in _degraded(availability.addresses) if name not in addresses}
+    degraded_effects, _ = EffectFinder(compiled, availability, degraded).effects(degraded)
     address_effects |= degraded_effects
     addresses |= degraded
     dead_ends = find_dead_ends(compiled, availability)
@@ -82,6 +82,30 @@ def find_incidents(compiled: Compiled, availability: Availability, held: Mapping
     return tuple(sorted(incidents, key=_urgency))
 
 
+def find_effects(compiled: Compiled, availability: Availability, names: Collection[str]) -> dict[str, Reason]:
+    """The effect of each of these addresses that fails, as in its incident. Only their access domains are examined, so
+    the time does not grow with the failures elsewhere."""
+    config = compiled.config
+    statuses = {name: availability.addresses[name] for name in _in_same_domains(names, config)}
+    down = dict(_address_causes(config, statuses, {})).keys()
+    degraded = dict(_degraded(statuses)).keys() - down
+    reasons: dict[str, Reason] = {}
+    for failing in (down, degraded):
+        effects, _ = EffectFinder(compiled, availability, failing).effects(failing & set(names))
+        reasons |= {name: effect.reason for name, effect in effects.items()}
+    return reasons
+
+
+def _in_same_domains(addresses: Collection[str], config: Config) -> set[str]:
+    """Those of the addresses that exist, and all other addresses of their access domains."""
+    own_pools = {pool for name in addresses for pool in config.pools_of_address.get(name, ())}
+    keys = {key for pool in own_pools for key in config.domains_of_pool.get(pool, ())}
+    distinct_settings = {config.access_domains[key].settings for key in keys}
+    pools = {pool for settings in distinct_settings for pool in settings.pool_names}
+    existing = {name for name in addresses if name in config.addresses}
+    return existing.union(ref.address for pool in pools for ref in config.pools[pool].addresses)
+
+
 def _urgency(incident: Incident) -> tuple[int, int, int, str]:
     if not incident.access_domains:
         rank = 3
@@ -95,10 +119,10 @@ def _urgency(incident: Incident) -> tuple[int, int, int, str]:
 
 
 def _address_causes(
-    config: Config, availability: Availability, held: Mapping[str, Status]
+    config: Config, statuses: Mapping[str, Status], held: Mapping[str, Status]
 ) -> Iterator[tuple[str, _Cause]]:
     """Addresses that are enabled and not available for all or some lines, and those that the brake keeps in answers."""
-    for name, status in availability.addresses.items():
+    for name, status in statuses.items():
         if status.is_split:
             yield name, _Cause("down", status.reason, status.down_lines)
         elif status.available:
@@ -109,9 +133,9 @@ def _address_causes(
             yield name, _address_cause(name, status, config)
 
 
-def _degraded(availability: Availability) -> Iterator[tuple[str, _Cause]]:
+def _degraded(statuses: Mapping[str, Status]) -> Iterator[tuple[str, _Cause]]:
     """Addresses that are available for all lines although checks of them fail."""
-    for name, status in availability.addresses.items():
+    for name, status in statuses.items():
         is_failing = status.health in (Health.OK_ALERT, Health.EXCEPTIONAL) or status.fails_somewhere
         if status.available and is_failing and not status.is_split:
             yield name, _Cause("degraded", status.reason)
@@ -269,21 +293,29 @@ class EffectFinder:
         self._down = frozenset(down)
         self._availability = availability
 
-    def effects(self, empty_pools: Collection[str]) -> tuple[dict[str, Effect], dict[str, Effect]]:
-        """The effect of each address that is down, and of each pool without anything to answer with."""
+    def effects(
+        self, names: Collection[str], empty_pools: Collection[str] = ()
+    ) -> tuple[dict[str, Effect], dict[str, Effect]]:
+        """The effects of some addresses in `down`, and of these pools without anything to answer with."""
         config = self._config
         empty = frozenset(empty_pools)
-        addresses = {name: Effect(is_used=self._is_used(name)) for name in self._down}
+        addresses = {name: Effect(is_used=self._is_used(name)) for name in names}
         pools = {name: Effect() for name in empty}
-        affected_pools = {pool for name in self._down for pool in config.pools_of_address.get(name, ())}
+        affected_pools = {pool for name in names for pool in config.pools_of_address.get(name, ())}
         for number, group in enumerate(self._groups(affected_pools | empty)):
-            is_available = any(self._availability.pools[ref.pool].anywhere.available for ref in group.domain.pools)
+            pool_names = group.domain.settings.pool_names
+            available_pools = {name for name in pool_names if self._availability.pools[name].anywhere.available}
+            missed = self._addresses_in(missed_pools(group.domain, config, available_pools))
             examined = number < MAX_GROUPS
-            for name, changes in self._changes(group, is_available, is_detailed=examined).items():
-                addresses[name].add(group, changes, available=is_available, examined=examined)
-            for name in empty.intersection(ref.pool for ref in group.domain.pools):
-                pools[name].add(group, (), available=is_available)
+            for name, changes in self._changes(group, missed, is_detailed=examined).items():
+                if name in addresses:
+                    addresses[name].add(group, changes, available=name not in missed, examined=examined)
+            for name in empty.intersection(pool_names):
+                pools[name].add(group, (), available=bool(available_pools))
         return addresses, pools
+
+    def _addresses_in(self, pools: Iterable[str]) -> set[str]:
+        return {ref.address for name in pools for ref in self._config.pools[name].addresses}
 
     def _is_used(self, address: str) -> bool:
         pools = self._config.pools_of_address.get(address, ())
@@ -300,20 +332,19 @@ class EffectFinder:
             group.keys.extend(keys)
         return sorted(groups.values(), key=lambda group: -len(group.keys))
 
-    def _changes(self, group: _Group, is_available: bool, *, is_detailed: bool) -> dict[str, list[_Change]]:
-        """For each address that has an effect on this group: the changed answers of the clients that would get it."""
-        pools = (self._config.pools[ref.pool] for ref in group.domain.pools)
-        used = {ref.address for pool in pools for ref in pool.addresses}
-        down_addresses = sorted(self._down & used)
+    def _changes(self, group: _Group, missed: set[str], *, is_detailed: bool) -> dict[str, list[_Change]]:
+        """For each address that has an effect on this group: the changed answers of the clients that would get it.
+        `missed` are the addresses that could serve the clients who get the fallback."""
+        down_addresses = sorted(self._down & self._addresses_in(group.domain.settings.pool_names))
         if not (is_detailed and group.choices):
             return {name: [] for name in down_addresses}
-        changes: dict[str, list[_Change]] = {} if is_available else {name: [] for name in down_addresses}
-        for names, change in self._changes_with_causes(group, is_available):
+        changes: dict[str, list[_Change]] = {name: [] for name in down_addresses if name in missed}
+        for names, change in self._changes_with_causes(group):
             for name in names:
                 changes.setdefault(name, []).append(change)
         return changes
 
-    def _changes_with_causes(self, group: _Group, is_available: bool) -> Iterator[tuple[set[str], _Change]]:
+    def _changes_with_causes(self, group: _Group) -> Iterator[tuple[set[str], _Change]]:
         """Each changed answer of a group, with the addresses that cause the change. These are the failing addresses
         that the clients would get if all addresses were up."""
         usual = choose_for_each(group.domain, group.choices, self._usual_config, self._usual_availability)
@@ -321,10 +352,10 @@ class EffectFinder:
         for view, current in group.choices.items():
             choice_pair = id(usual[view]), id(current)
             _, _, lines = by_choice.setdefault(choice_pair, (usual[view], current, []))
-            lines.append(view[0] if view else ANY)
+            lines.append(view[0] if view else DEFAULT)
         by_answers: dict[_Change, tuple[set[str], list[str]]] = {}
         for before, current, lines in by_choice.values():
-            is_same = is_available and before.answers == current.answers
+            is_same = before.answers == current.answers and not _has_down_servers(current)
             suspects = self._held if is_same else self._down
             if names := set(_names(before)) & suspects:
                 change = _Change((), before.answers, current.answers, _names(current))
@@ -363,6 +394,11 @@ def _with_fastest_active(ranking: Ranking) -> Ranking:
         fastest = order.members[0] if order.members else ""
         orders.append(order.model_copy(update={"active": fastest}))
     return ranking.model_copy(update={"orders": tuple(orders)})
+
+
+def _has_down_servers(choice: Choice) -> bool:
+    """Whether the choice was made although nothing is available for its clients."""
+    return choice.rule in FALLBACK_RULES or NOTHING_FOR_LINE in choice.steps
 
 
 def keys_by_choices(compiled: Compiled, pools: Iterable[str]) -> Iterable[list[str]]:

@@ -124,6 +124,14 @@ class Choice:
         return RULE_NAMES.get(self.rule, self.rule)
 
     @property
+    def fallback_line(self) -> str | None:
+        """The line for which a rule in FALLBACK_RULES chose: "any" if such a rule always applies to all lines at once.
+        None for other rules."""
+        if self.rule not in FALLBACK_RULES:
+            return None
+        return self.line if self.rule == "as_if_up" and self.line else "any"
+
+    @property
     def reason(self) -> Reason:
         """Why these pools were chosen, and why these addresses in each of them."""
         if len(self.pools) == 1:

@@ -250,11 +250,11 @@ def _lost_lines(before: Compiled, after: Compiled, keys: Iterable[str]) -> Itera
 
 
 def _fallbacks(before: Compiled, after: Compiled, keys: Iterable[str]) -> Iterator[Fallback]:
-    """The access domains that would use a fallback rule that they do not use now."""
+    """The access domains that would use a fallback rule that they do not use now, or use for fewer lines."""
     for key in keys:
-        choices = after.choices.get(key, {})
-        new = next((choice for choice in choices.values() if choice.rule in FALLBACK_RULES), None)
-        if new and not any(choice.rule == new.rule for choice in before.choices[key].values()):
+        present = {(choice.rule, choice.fallback_line) for choice in before.choices.get(key, {}).values()}
+        fallbacks = (choice for choice in after.choices.get(key, {}).values() if choice.fallback_line)
+        if new := next((choice for choice in fallbacks if (choice.rule, choice.fallback_line) not in present), None):
             yield Fallback(key, new.rule, new.rule_name, new.endpoints, str(new.reason), new.reason)
 
 

@@ -32,7 +32,6 @@ from trunkline.results.traffic import Loads
 from trunkline.snapshot.changes import answer_changes
 from trunkline.snapshot.compile import Compiled, Compiler
 from trunkline.snapshot.dead_ends import causes, find_dead_ends
-from trunkline.steering.choice import FALLBACK_RULES
 
 
 class _Forecast(NamedTuple):
@@ -92,14 +91,15 @@ def _warn_of_fallbacks(before: Compiled, after: Compiled) -> list[Problem]:
     example, an access domain whose only address is drained keeps answering with that address.
     """
     recompiled = [key for key, choices in after.choices.items() if choices is not before.choices.get(key)]
-    keys = [key for key in recompiled if _falls_back(after, key) and not _falls_back(before, key)]
+    keys = [key for key in recompiled if _fallback_lines(after, key) - _fallback_lines(before, key)]
     if not keys:
         return []
     return [Problem("", "", Reason("left_without_address", count=len(keys), name=min(keys), more=len(keys) - 1))]
 
 
-def _falls_back(compiled: Compiled, key: str) -> bool:
-    return any(choice.rule in FALLBACK_RULES for choice in compiled.choices.get(key, {}).values())
+def _fallback_lines(compiled: Compiled, key: str) -> set[str]:
+    lines = (choice.fallback_line for choice in compiled.choices.get(key, {}).values())
+    return {line for line in lines if line}
 
 
 def _warn_of_dead_ends(published: EngineState, after: Compiled) -> list[Problem]:
