@@ -97,7 +97,7 @@ def find_effects(compiled: Compiled, availability: Availability, names: Collecti
 
 
 def _in_same_domains(addresses: Collection[str], config: Config) -> set[str]:
-    """Those of the addresses that exist, and all other addresses of their access domains."""
+    """These addresses, if they exist, and all other addresses of their access domains."""
     own_pools = {pool for name in addresses for pool in config.pools_of_address.get(name, ())}
     keys = {key for pool in own_pools for key in config.domains_of_pool.get(pool, ())}
     distinct_settings = {config.access_domains[key].settings for key in keys}
