@@ -32,7 +32,8 @@ from trunkline.reasons.reason import (
     text,
 )
 from trunkline.results.line_table import CatalogueLine
-from trunkline.steering.choose import choose, configured_lines, why_not
+from trunkline.steering.candidates import why_not
+from trunkline.steering.choose import choose, configured_lines
 
 FAILOVER = steps(
     Reason("pool_down", pool="Unicom", cause=Reason("no_answer", seconds=1.0)),

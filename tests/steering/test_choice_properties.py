@@ -14,8 +14,9 @@ from trunkline.documents.check import check
 from trunkline.documents.config import Config
 from trunkline.health.availability import domain_status, lines_without_pool
 from trunkline.lines.catalogue import chain
+from trunkline.steering.candidates import is_non_preemptive
 from trunkline.steering.choice import WITHOUT_RECORDS, Choice, Draw
-from trunkline.steering.choose import choose, choose_for_each, configured_lines, is_non_preemptive
+from trunkline.steering.choose import choose, choose_for_each, configured_lines
 from trunkline.steering.memory import documents_to_store
 
 GIVEN = ("sorry.example.net",)

@@ -37,7 +37,7 @@ from trunkline.results.status import (
     PoolStatus,
     TaskStatus,
 )
-from trunkline.steering.choose import active_member
+from trunkline.steering.candidates import active_member
 
 MAX_NAMED_REFERRERS = 3
 """The most referrers that a status lists by name."""

@@ -38,8 +38,9 @@ from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity, limit
 from trunkline.snapshot.snapshot import Answer, Plan, Snapshot, Steered, SteeredKey, ZoneRecords
 from trunkline.snapshot.views import Grouping, View, Views, view_of
 from trunkline.snapshot.zone import compile_zone, with_serial
+from trunkline.steering.candidates import active_member, ranking_of
 from trunkline.steering.choice import Choice, Draw
-from trunkline.steering.choose import active_member, choose_for_each, configured_lines, ranking_of, split_lines
+from trunkline.steering.choose import choose_for_each, configured_lines, split_lines
 from trunkline.steering.client_groups import LineUse, LocationLines, depends_on_locations, location_lines
 from trunkline.steering.flatten import Hosts, alias_choice, flattened_addresses, lines_of_ips
 from trunkline.steering.sticky import is_sticky

@@ -6,9 +6,6 @@ each pool among its addresses.
 A line is a set of client networks. A client is on several of them, from the most specific (a carrier in one province)
 to the default line (everybody). `CandidateList.best` finds the line that decides in a list of pools or addresses.
 
-The policy `sequence` answers with the first available member, which is called the active member. With
-`sequence_mode: non_preemptive` it is stored, and stays active when an earlier member recovers.
-
 With health by line, clients on different lines choose from different available members.
 """
 
@@ -16,22 +13,25 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
-from functools import lru_cache
-from operator import attrgetter
-from typing import Literal
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.line_names import lines_in
-from trunkline.documents.node_documents import LineOrder, list_name
-from trunkline.documents.pool import Pool
 from trunkline.documents.reference import Share
-from trunkline.health.availability import Availability, can_serve, pool_status, stays_on_lines
+from trunkline.health.availability import Availability, pool_status, stays_on_lines
 from trunkline.health.status import Status
-from trunkline.lines.catalogue import DEFAULT, ancestors, canonical
+from trunkline.lines.catalogue import DEFAULT
 from trunkline.policies import find_policy
-from trunkline.policies.policy import Member, Members, Picked, PolicyInput
+from trunkline.policies.policy import Member, Members, Picked
 from trunkline.reasons.reason import Reason
+from trunkline.steering.candidates import (
+    CandidateList,
+    Owner,
+    address_members,
+    canonical_lines,
+    pool_members,
+    ranking_of,
+)
 from trunkline.steering.choice import FALLBACK_TO_OTHER_LINES, Choice, ChosenAddress, ChosenPool, Down
 from trunkline.steering.fallback import (
     AS_IF_UP,
@@ -47,9 +47,6 @@ Lines = Sequence[str]
 Choices = dict[tuple[str, ...], Choice]
 """The choice for each class of clients; the key is their lines."""
 
-
-Owner = AccessDomain | Pool
-"""The object that contains a list: an access domain lists pools, a pool lists addresses."""
 
 NOTHING_FOR_LINE = Reason("nothing_for_line")
 NOTHING_ON_OWN_LINES = Reason("nothing_on_own_lines")
@@ -67,7 +64,7 @@ def configured_lines(domain: AccessDomain, config: Config) -> frozenset[str]:
             shares += pool.addresses
     lines: set[str] = set()
     for share in shares:
-        lines |= _canonical_lines(share.lines)
+        lines |= canonical_lines(share.lines)
     if config.rankings:
         owners: list[Owner] = [domain, *pools]
         for owner in owners:
@@ -134,98 +131,6 @@ def seen_by(lines: Lines, domain: AccessDomain, config: Config, availability: Av
     """
     availability = _for_type(domain, config, availability)
     return _seen_on_own_lines(lines, domain, config, availability) or availability.anywhere
-
-
-def pool_members(domain: AccessDomain, config: Config, statuses: Mapping[str, Status]) -> list[Member]:
-    """The enabled pools of an access domain that have an enabled address, ordered by serial and name."""
-    return _members("pool", (ref for ref in domain.pools if can_serve(config.pools[ref.pool], config)), statuses)
-
-
-def address_members(pool: Pool, config: Config, statuses: Mapping[str, Status]) -> list[Member]:
-    """The enabled addresses of a pool, ordered by serial and name."""
-    return _members("address", (ref for ref in pool.addresses if config.addresses[ref.address].enabled), statuses)
-
-
-class CandidateList:
-    """The pools of an access domain, or the addresses of a pool, to choose from.
-
-    `lines` are the lines that make a difference: those of the members if the policy uses lines, and those of a ranking.
-    """
-
-    def __init__(self, owner: Owner, members: Members, config: Config) -> None:
-        self._members = members
-        self._policy = find_policy(owner.policy)
-        self._active = active_member(owner, config)
-        self._sticky = owner.sticky
-        self._orders = {order.line: order for order in ranking_of(owner, config)}
-        self._picks: dict[tuple[str | None, bool], Picked] = {}
-        self.lines = self._orders.keys() - {DEFAULT}
-        if self._policy.by_line:
-            for member in members:
-                self.lines |= member.lines
-
-    def best(self, lines: Sequence[str]) -> str | None:
-        """The most specific of the client's lines that a member is on. Only this line counts."""
-        for line in lines:
-            if line in self.lines:
-                return line
-        return None
-
-    def pick(self, line: str | None, *, parent_lines: bool) -> Picked:
-        """Chooses members for clients whose best line is `line`. With `parent_lines`, members on wider lines are used
-        if that line has no available member."""
-        picked = self._picks.get((line, parent_lines))
-        if picked is None:
-            picked = self._policy.pick(self._members, self._input(line, parent_lines))
-            self._picks[line, parent_lines] = picked
-        return picked
-
-    def _input(self, line: str | None, parent_lines: bool) -> PolicyInput:
-        wider = ancestors(line) if line and parent_lines else ()
-        if order := self._orders.get(line or DEFAULT):
-            return PolicyInput(line, order.active, wider, order.members)
-        return PolicyInput(line, self._active, wider, (), self._sticky)
-
-
-def active_member(owner: Owner, config: Config) -> str | None:
-    """The stored active member of the owner's list. None if none is stored, or if the list always returns to its first
-    available member."""
-    if not is_non_preemptive(owner):
-        return None
-    active = config.active_members.get(list_name(owner.kind, owner.key))
-    return active.member if active else None
-
-
-def ranking_of(owner: Owner, config: Config) -> tuple[LineOrder, ...]:
-    """The stored order of a list for each line; empty if it has none or its policy needs none."""
-    ranking = config.rankings.get(list_name(owner.kind, owner.key)) if config.rankings else None
-    return ranking.orders if ranking and find_policy(owner.policy).by_time else ()
-
-
-def is_non_preemptive(owner: Owner) -> bool:
-    """Whether the active member stays active when an earlier one in the list recovers."""
-    return owner.sequence_mode == "non_preemptive" and find_policy(owner.policy).keeps_active
-
-
-def why_not(
-    share: Share, status: Status, policy: str, served: str | None, chosen: tuple[str, ...], *, first: bool = False
-) -> Reason:
-    """Why a pool or an address was not chosen.
-
-    `chosen` are the names that were chosen instead, and `served` is their line, if a line decided. `first` says that
-    this pool or address comes before the chosen ones in the list.
-    """
-    if not status.available:
-        return status.reason
-    if find_policy(policy).by_time:
-        return Reason("not_faster", names=chosen)
-    if served and served not in map(canonical, share.lines):
-        if not share.lines:
-            return Reason("no_lines", line=served)
-        return Reason("other_lines", lines=tuple(share.lines), line=served)
-    if first:
-        return Reason("others_active", names=chosen)
-    return Reason("comes_after", names=chosen, serial=share.serial)
 
 
 def _for_type(domain: AccessDomain, config: Config, availability: Availability) -> Availability:
@@ -441,18 +346,3 @@ def _chosen_pool(pool: Member, picked: Picked, config: Config) -> ChosenPool:
     for member in picked.members:
         addresses.append(ChosenAddress.of(config.addresses[member.name], member.weight))
     return ChosenPool(pool.name, pool.weight, picked.draw, tuple(addresses), picked.steps, picked.served, picked.rule)
-
-
-def _members(kind: Literal["pool", "address"], refs: Iterable[Share], statuses: Mapping[str, Status]) -> list[Member]:
-    members = []
-    for ref in refs:
-        name = getattr(ref, kind)
-        status = statuses[name]
-        down = None if status.available else status.reason
-        members.append(Member(name, ref.serial, ref.weight, _canonical_lines(ref.lines), down, kind))
-    return sorted(members, key=attrgetter("serial", "name"))
-
-
-@lru_cache(4096)
-def _canonical_lines(lines: tuple[str, ...]) -> frozenset[str]:
-    return frozenset(map(canonical, lines))

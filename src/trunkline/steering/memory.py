@@ -15,7 +15,7 @@ from trunkline.documents.node_documents import ActiveMember, LastGood, list_name
 from trunkline.documents.pool import Pool
 from trunkline.health.availability import Availability
 from trunkline.policies.policy import Member
-from trunkline.steering.choose import Owner, address_members, is_non_preemptive, pool_members
+from trunkline.steering.candidates import Owner, address_members, is_non_preemptive, pool_members
 
 
 def documents_to_store(

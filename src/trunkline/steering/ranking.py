@@ -22,7 +22,7 @@ from trunkline.health.by_line import category_of, for_client, locations_by_line,
 from trunkline.lines.catalogue import DEFAULT, Category, chain
 from trunkline.policies import find_policy
 from trunkline.policies.policy import Member
-from trunkline.steering.choose import CandidateList, Owner, address_members, pool_members, ranking_of
+from trunkline.steering.candidates import CandidateList, Owner, address_members, pool_members, ranking_of
 
 GAIN_SHARE = 0.2
 """A gain is the time by which one member is faster than another. It is clear if it is at least this share of the slower

@@ -38,8 +38,9 @@ from trunkline.policies.policy import Member
 from trunkline.reasons.reason import Reason, several, steps
 from trunkline.results.diagnostics import Considered
 from trunkline.snapshot.views import View
+from trunkline.steering.candidates import CandidateList, pool_members, why_not
 from trunkline.steering.choice import Choice, ChosenPool
-from trunkline.steering.choose import CandidateList, choose, deciding_lines, pool_members, seen_by, split_lines, why_not
+from trunkline.steering.choose import choose, deciding_lines, seen_by, split_lines
 from trunkline.steering.ranking import Ranker
 from trunkline.store.contract import LogEntry
 

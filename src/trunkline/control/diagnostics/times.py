@@ -13,8 +13,8 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason, several
+from trunkline.steering.candidates import Owner
 from trunkline.steering.choice import FALLBACK_RULES, Choice
-from trunkline.steering.choose import Owner
 from trunkline.steering.ranking import MIN_GAIN_DURATION, Measurement
 
 Measure = Callable[[Owner, str], Mapping[str, Measurement]]

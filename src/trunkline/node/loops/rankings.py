@@ -17,7 +17,7 @@ from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome
 from trunkline.node.publisher import Publisher
 from trunkline.probes.assignment import line_rules
 from trunkline.runtime.threads import in_background
-from trunkline.steering.choose import Owner
+from trunkline.steering.candidates import Owner
 from trunkline.steering.ranking import Gain, Ranker, ranked_lists
 
 
