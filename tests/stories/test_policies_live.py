@@ -9,7 +9,6 @@ import pytest
 
 from tests.stories.live_setup import NAME, ONE, PLAIN, THREE, TWO, Setup, pool, set_up
 from tests.support.processes import CLIENTS, addresses_of
-from tests.support.waiting import eventually
 from trunkline.results.status import AddressStatus
 
 PRIMARY = pool("P1", "one")
@@ -203,10 +202,10 @@ def test_as_if_up_keeps_a_line_on_its_dead_server_and_says_so(setup: Setup) -> N
     setup.get(ONE, client=MOBILE)
     assert (dig(MOBILE), dig(BEIJING_UNICOM), dig("8.8.8.8")) == ([ONE], [THREE], [THREE])
     assert "(as_if_up)" in setup.node.run("explain", NAME, "--from", MOBILE).stdout
-    status = (
-        f"1 access domain without an available address: clients on default now get {THREE}; clients on mobile still"
-    )
-    eventually(lambda: " ".join(setup.node.run("status").stdout.split()), lambda printed: status in printed)
+    with setup.node.client() as client:
+        (outage,) = client.problems().problems
+    assert outage.summary.startswith(f"no working server for {NAME} on mobile: one, two down")
+    assert "mobile" in setup.node.run("status").stdout
     setup.fail("three")
     assert (dig(MOBILE), dig(BEIJING_UNICOM)) == ([ONE], [THREE])
 

@@ -24,8 +24,8 @@ from trunkline.reasons.reason import Reason
 from trunkline.results.answers import AnswerEffect, Incident, State
 from trunkline.snapshot.compile import AnswerKey, Choices, Compiled, answer_key
 from trunkline.snapshot.dead_ends import causes, find_dead_ends
-from trunkline.steering.choice import FALLBACK_RULES, Choice
-from trunkline.steering.choose import NOTHING_FOR_LINE, choose_for_each
+from trunkline.steering.choice import Choice
+from trunkline.steering.choose import choose_for_each
 
 MAX_EXAMPLES = 5
 """The maximum number of access domains that are listed for an incident."""
@@ -355,7 +355,7 @@ class EffectFinder:
             lines.append(view[0] if view else DEFAULT)
         by_answers: dict[_Change, tuple[set[str], list[str]]] = {}
         for before, current, lines in by_choice.values():
-            is_same = before.answers == current.answers and not _has_down_servers(current)
+            is_same = before.answers == current.answers and not current.lacks_server
             suspects = self._held if is_same else self._down
             if names := set(_names(before)) & suspects:
                 change = _Change((), before.answers, current.answers, _names(current))
@@ -394,11 +394,6 @@ def _with_fastest_active(ranking: Ranking) -> Ranking:
         fastest = order.members[0] if order.members else ""
         orders.append(order.model_copy(update={"active": fastest}))
     return ranking.model_copy(update={"orders": tuple(orders)})
-
-
-def _has_down_servers(choice: Choice) -> bool:
-    """Whether the choice was made although nothing is available for its clients."""
-    return choice.rule in FALLBACK_RULES or NOTHING_FOR_LINE in choice.steps
 
 
 def keys_by_choices(compiled: Compiled, pools: Iterable[str]) -> Iterable[list[str]]:

@@ -6,13 +6,12 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from itertools import chain
 
-from trunkline.documents.config import Key
-from trunkline.health.availability import Availability, can_serve
+from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.config import Config, Key
+from trunkline.health.availability import Availability, can_serve, missed_pools
 from trunkline.snapshot.compile import Choices, Compiled
 from trunkline.snapshot.dead_ends import DeadEnds
 from trunkline.snapshot.incidents import keys_by_choices, widest_lines
-from trunkline.steering.choice import FALLBACK_RULES, Choice
-from trunkline.steering.choose import NOTHING_FOR_LINE
 
 
 @dataclass(slots=True)
@@ -52,13 +51,14 @@ def _without_server(compiled: Compiled, availability: Availability) -> Iterator[
     failed_pools = [name for name, status in availability.pools.items() if status.lines or not status.available]
     for keys in keys_by_choices(compiled, failed_pools):
         choices = compiled.choices[keys[0]]
-        down_views = [view for view, choice in choices.items() if _lacks_server(choice)]
+        down_views = [view for view, choice in choices.items() if choice.lacks_server]
         if not down_views:
             continue
-        pools = [config.pools[ref.pool] for ref in config.access_domains[keys[0]].pools]
+        domain = config.access_domains[keys[0]]
+        pools = [config.pools[ref.pool] for ref in domain.pools]
         members = {ref.address for pool in pools if pool.enabled for ref in pool.addresses}
         is_total = len(down_views) == len(choices)
-        suspects = members if is_total else _answered(choices, down_views)
+        suspects = members if is_total else _answered(choices, down_views) | _missed(domain, config, availability)
         enabled = [name for name in suspects if config.addresses[name].enabled]
         failed = [name for name in enabled if availability.addresses[name].lines or not _is_up(name, availability)]
         causes = {("address", name) for name in failed or enabled}
@@ -69,8 +69,11 @@ def _without_server(compiled: Compiled, availability: Availability) -> Iterator[
             yield Outage(causes, partial_keys=keys, lines=set(lines))
 
 
-def _lacks_server(choice: Choice) -> bool:
-    return choice.rule in FALLBACK_RULES or NOTHING_FOR_LINE in choice.steps
+def _missed(domain: AccessDomain, config: Config, availability: Availability) -> set[str]:
+    """The addresses that could serve the lines that get the fallback. Standbys among them are in no answer."""
+    available = {name for name in domain.settings.pool_names if availability.pools[name].anywhere.available}
+    pools = [config.pools[name] for name in missed_pools(domain, config, available)]
+    return {ref.address for pool in pools if pool.enabled for ref in pool.addresses}
 
 
 def _is_up(address: str, availability: Availability) -> bool:

@@ -27,6 +27,9 @@ FALLBACK_RULES = ("F2", "F3", "last_good", "given_records", "servfail", "empty",
 FALLBACK_TO_OTHER_LINES = frozenset(("parent_line", "F1", "Q2", "Q3"))
 """The rules that apply when nothing is available on the client's own line, but something is on other lines."""
 
+NOTHING_FOR_LINE = Reason("nothing_for_line")
+"""The first step of a choice among servers that are down for the client, but up for other lines."""
+
 Down = tuple[tuple[str, Reason], ...]
 """The addresses of an access domain that are not available for some clients, each with the reason."""
 
@@ -122,6 +125,11 @@ class Choice:
     def rule_name(self) -> str:
         """The name of the rule."""
         return RULE_NAMES.get(self.rule, self.rule)
+
+    @property
+    def lacks_server(self) -> bool:
+        """Whether nothing is available for the clients that get this choice."""
+        return self.rule in FALLBACK_RULES or NOTHING_FOR_LINE in self.steps
 
     @property
     def fallback_line(self) -> str | None:

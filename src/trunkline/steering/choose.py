@@ -32,7 +32,7 @@ from trunkline.steering.candidates import (
     pool_members,
     ranking_of,
 )
-from trunkline.steering.choice import FALLBACK_TO_OTHER_LINES, Choice, ChosenAddress, ChosenPool, Down
+from trunkline.steering.choice import FALLBACK_TO_OTHER_LINES, NOTHING_FOR_LINE, Choice, ChosenAddress, ChosenPool, Down
 from trunkline.steering.fallback import (
     AS_IF_UP,
     NOTHING_AVAILABLE,
@@ -48,7 +48,6 @@ Choices = dict[tuple[str, ...], Choice]
 """The choice for each class of clients; the key is their lines."""
 
 
-NOTHING_FOR_LINE = Reason("nothing_for_line")
 NOTHING_ON_OWN_LINES = Reason("nothing_on_own_lines")
 
 
