@@ -18,7 +18,7 @@ TRACEBACK = "TRUNKLINE_TRACEBACK"
 
 LOCAL_COMMANDS: Mapping[str, Mapping[str, Entry]] = {
     "Inspect": {
-        "compare": Entry("Compare the answers of another name server", "trunkline.providers.compare:compare"),
+        "compare": Entry("Compare the answers of another name server", "trunkline.providers.compare.command:compare"),
     },
     "Change": {
         "check": Entry("Check files without a node", "trunkline.local_commands:check"),

@@ -22,7 +22,7 @@ from trunkline.documents.reading.read import read_data
 from trunkline.documents.zones.alias import ALIAS
 from trunkline.errors import NotFound
 from trunkline.lines.catalogue import DEFAULT
-from trunkline.providers.other_server import OtherAnswer, OtherServer
+from trunkline.providers.compare.other_server import OtherAnswer, OtherServer
 from trunkline.results.diagnostics import Explanation, ProbeRow
 
 PARALLEL_QUERIES = 8
