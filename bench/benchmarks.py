@@ -69,6 +69,10 @@ BENCHMARKS = {
         "how much the logs grow in a day while a server fails and recovers repeatedly",
         "python -m log_growth",
     ),
+    "moving": Benchmark(
+        "from the export of 1,000 names to a comparison with PowerDNS; fails unless it finds just what was planted",
+        "python -m moving",
+    ),
     "node": Benchmark(
         "apply, plan, export, changes, restarts and memory, with 1,000 access domains and more",
         "python -m control_plane",

@@ -207,6 +207,10 @@ class Unreachable(TrunklineError):
     """No server answers at that URL."""
 
 
+class OtherServerFailed(TrunklineError):
+    """The name server with which a zone is compared answers no query."""
+
+
 class NotTrunkline(TrunklineError):
     """The server at that URL is not a trunkline node."""
 

@@ -43,7 +43,7 @@ def test_fields_and_options_have_their_limits() -> None:
     commands = "\n".join(write_reference.command_line())
     assert "| `ttl` | whole number, 1 to 86,400 | `60` |" in configuration
     assert "| `name` | text of 1 to 128 characters | required |" in configuration
-    assert re.search(r"`--rate` .* Values: 1 to 1,000\. Default: `20`", commands)
+    assert re.search(r"`--every` .* Values: at least 1\. Default: `10`", commands)
 
 
 def test_common_options_of_scenarios_are_listed_once() -> None:

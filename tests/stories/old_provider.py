@@ -49,6 +49,8 @@ class OldProvider:
         question = query.question[0]
         response = dns.message.make_response(query)
         name = question.name.to_text(omit_final_dot=True)
+        if not any(name == owner for owner, _ in self._records):
+            name = f"*.{name.partition('.')[2]}"
         type = dns.rdatatype.to_text(question.rdtype)
         subnet = next(option for option in query.options if isinstance(option, dns.edns.ECSOption))
         response.use_edns(0, options=[dns.edns.ECSOption(subnet.address, subnet.srclen, 24)])

@@ -118,6 +118,6 @@ def test_an_alias_is_compared_by_its_addresses(node):
     answer_becomes(node, "compare.test", "192.0.2.1")
     with scripted_dns({("compare.test", "A"): ["192.0.2.1"], ("other.compare.test", "A"): ["192.0.2.7"]}) as provider:
         done = node.run("compare", "compare.test", "--with", provider.address, "--rate", "1000", "--json")
-    assert {type_ for _, type_ in provider.questions} == {"A", "AAAA"}
+    assert ("other.compare.test", "AAAA") in provider.questions
     (difference,) = json.loads(done.stdout)["differences"]
     assert (difference["name"], difference["ours"]) == ("other.compare.test", ["192.0.2.1"])

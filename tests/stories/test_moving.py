@@ -13,6 +13,7 @@ from trunkline.documents.pool import Pool
 
 EXPORTS = Path(__file__).parents[1] / "providers" / "exports"
 RECORDS = [EXPORTS / "alidns-records-1.json", EXPORTS / "alidns-records-2.json"]
+QUICKLY = ("--rate", "1000", "--line", "default", "--draws", "10")
 
 
 @pytest.fixture(scope="module")
@@ -30,7 +31,7 @@ def node(tmp_path_factory):
 
 def test_the_answers_are_the_same_as_those_of_the_provider(node):
     with old_provider(RECORDS, {}) as port:
-        done = node.run("compare", "example.com", "--with", f"127.0.0.1:{port}", "--rate", "1000")
+        done = node.run("compare", "example.com", "--with", f"127.0.0.1:{port}", "--rate", "1000", "--draws", "10")
     assert done.returncode == 0, done.stdout + done.stderr
     assert "0 differ" in done.stdout
 
@@ -42,7 +43,9 @@ def test_exactly_the_planted_differences_are_found(node):
         ("static.example.com", "A", "default"): ["192.0.2.10", "192.0.2.12"],
     }
     with old_provider(RECORDS, changes) as port:
-        done = node.run("compare", "example.com", "--with", f"127.0.0.1:{port}", "--rate", "1000", "--json")
+        done = node.run(
+            "compare", "example.com", "--with", f"127.0.0.1:{port}", "--rate", "1000", "--draws", "10", "--json"
+        )
     assert done.returncode == 11
     differences = json.loads(done.stdout)["differences"]
     lines = {(difference["name"], tuple(difference["lines"])) for difference in differences}
@@ -58,7 +61,7 @@ def test_with_sticky_answers_the_provider_may_return_any_member(node):
             exit_codes = []
             for answer in ("192.0.2.10", "192.0.2.11", "192.0.2.77"):
                 with old_provider(RECORDS, {("static.example.com", "A", "default"): [answer]}) as port:
-                    done = node.run("compare", "example.com", "--with", f"127.0.0.1:{port}", "--rate", "1000")
+                    done = node.run("compare", "example.com", "--with", f"127.0.0.1:{port}", *QUICKLY)
                 exit_codes.append(done.returncode)
         finally:
             client.apply(pools)

@@ -9,6 +9,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 
 import dns.edns
+import dns.flags
 import dns.message
 import dns.rcode
 import dns.rrset
@@ -27,6 +28,7 @@ class ScriptedDns:
 
     def respond(self, query: dns.message.Message) -> dns.message.Message:
         response = dns.message.make_response(query, recursion_available=True)
+        response.flags |= dns.flags.AA
         question = query.question[0]
         key = question.name.to_text(omit_final_dot=True), question.rdtype.name
         self.questions.add(key)

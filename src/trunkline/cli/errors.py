@@ -26,6 +26,7 @@ EXIT_CODE_OF: Mapping[type[errors.TrunklineError], int] = {
     errors.StoreUnreadable: 9,
     errors.LineTableUnreadable: 9,
     errors.Forbidden: 12,
+    errors.OtherServerFailed: 13,
 }
 """The exit code of each class of errors. All other errors exit with 1."""
 
@@ -72,8 +73,9 @@ EXIT_CODES: Mapping[int, str] = {
     8: "the address or port is in use, or may not be used",
     9: "the store or a line table on disk cannot be read",
     10: "plan --detailed-exitcode: there are changes",
-    11: "a test of a channel, zone, resolver or line table, or a drill, failed",
+    11: "a test of a channel, zone, resolver or line table, or a drill, failed; compare: answers differ",
     12: "the token's role does not permit this",
+    13: "compare: the other name server left queries unanswered",
 }
 """Every exit code, with its meaning."""
 

@@ -1,0 +1,67 @@
+"""Answers in a form that is equal for two servers if it means the same to clients."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from functools import lru_cache
+from typing import NamedTuple
+
+import dns.name
+import dns.rdata
+import dns.rdatatype
+from dns.rdtypes.txtbase import TXTBase
+
+from trunkline.documents.endpoint import endpoint_type
+from trunkline.documents.zones.record_data import data_text
+
+MAX_STRING_LENGTH = 255
+"""The bytes in one string of a TXT record."""
+
+
+class Record(NamedTuple):
+    """One record of an answer. An answer without records has one with an empty type, and the response code as data."""
+
+    type: str
+    data: str
+
+    @classmethod
+    def of(cls, rdata: dns.rdata.Rdata) -> Record:
+        """The record, without what clients ignore: the case of names, and how a text is split into strings."""
+        if isinstance(rdata, TXTBase):
+            text = b"".join(rdata.strings)
+            starts = range(0, len(text) or 1, MAX_STRING_LENGTH)
+            rdata = rdata.replace(strings=[text[start : start + MAX_STRING_LENGTH] for start in starts])
+        else:
+            wire = rdata.to_digestable()
+            rdata = dns.rdata.from_wire(rdata.rdclass, rdata.rdtype, wire, 0, len(wire))
+        data = data_text(rdata)
+        is_root = data == "." or data.endswith(" .")
+        return cls(dns.rdatatype.to_text(rdata.rdtype), data if is_root else data.removesuffix("."))
+
+    @property
+    def shown(self) -> str:
+        """The data. Name servers are marked, because a referral can answer a query of any type."""
+        return f"NS {self.data}" if self.type == "NS" else self.data
+
+
+Answer = frozenset[Record]
+
+NODATA = Record("", "NOERROR")
+NXDOMAIN = Record("", "NXDOMAIN")
+
+
+@lru_cache(4096)
+def read_record(type: str, data: str) -> Record:
+    """The record with this data in the notation of zone files."""
+    return Record.of(dns.rdata.from_text("IN", type, data, origin=dns.name.root, relativize=False))
+
+
+def endpoint_record(endpoint: str) -> Record:
+    """The record with which a node returns an IP address or a domain name."""
+    type = {"IPv4": "A", "IPv6": "AAAA", "domain": "CNAME"}[endpoint_type(endpoint)]
+    return read_record(type, endpoint)
+
+
+def is_negative(records: Iterable[Record]) -> bool:
+    """Whether these stand for answers without records."""
+    return not any(record.type for record in records)
