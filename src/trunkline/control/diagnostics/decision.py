@@ -207,7 +207,7 @@ def _considered_pool(state: DecisionState, ref: PoolReference, decision: Decisio
     status = decision.seen.pools[ref.pool]
     choice = decision.choice
     chosen = next((pool for pool in choice.pools if pool.name == ref.pool), None)
-    chosen_names = tuple(pool.name for pool in choice.pools)
+    chosen_names = tuple(pool.name for pool in choice.pools if pool.name)  # all_down_records are in no pool
     comes_first = _comes_first(ref.pool, chosen_names, order)
     if chosen:
         reason = chosen.reason
