@@ -253,6 +253,19 @@ def move_a_zone(reader: Reader) -> None:
 
 
 @story
+def compare(reader: Reader) -> None:
+    """One other node is the former provider and the resolver. The node lacks one name and one type of its zone."""
+    start_node(reader)
+    reader.write("example.com.zone", f"{ZONE_FILE}www 60 A 203.0.113.5\n")
+    reader.run("trunkline apply example.com.zone")
+    reader.run(f"trunkline serve {ELSEWHERE} --http 127.0.0.1:8310 --dns 198.51.100.53:53")
+    reader.write("example.com.zone", f"{ZONE_FILE}www 600 A 203.0.113.5\nwww AAAA 2001:db8::5\nold A 192.0.2.99\n")
+    reader.write("com.zone", f"{ZONE_FILE}ns1.alidns A 198.51.100.53\n")
+    reader.run(f"trunkline apply {ELSEWHERE} com.zone example.com.zone")
+    reader.paste("trunkline compare", exit_code=11)
+
+
+@story
 def overrides(reader: Reader) -> None:
     servers = reader.run("python -m http.server 8080")
     start_node(reader, EXAMPLE)
