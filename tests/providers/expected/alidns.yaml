@@ -9,7 +9,7 @@ zones:
     data: [5 mx1.example.net.]
   - type: TXT
     ttl: 600
-    data: ['v=spf1 include:spf.example.net -all']
+    data: ['"v=spf1 include:spf.example.net -all"']
   - name: _sip._tcp
     type: SRV
     ttl: 600
@@ -22,6 +22,10 @@ zones:
     type: AAAA
     ttl: 600
     data: ['2001:db8::20']
+  - name: '*.dev'
+    type: A
+    ttl: 600
+    data: [192.0.2.50]
   - name: docs
     type: CNAME
     ttl: 600
@@ -30,58 +34,38 @@ zones:
     type: A
     ttl: 600
     data: [192.0.2.30]
-  - name: '*.dev'
-    type: A
-    ttl: 600
-    data: [192.0.2.50]
 
 addresses:
-- {name: 192.0.2.1-a7e3f2a8, endpoint: 192.0.2.1}
-- {name: 192.0.2.2-b3cc46bc, endpoint: 192.0.2.2}
-- {name: 192.0.2.3-eeabec6c, endpoint: 192.0.2.3}
-- {name: www.cdn.example.net-da9b02c0, endpoint: www.cdn.example.net}
-- {name: 192.0.2.10-95f6534e, endpoint: 192.0.2.10}
-- {name: 192.0.2.11-132a4a03, endpoint: 192.0.2.11}
 - {name: 192.0.2.40-030156cd, endpoint: 192.0.2.40}
 - {name: 10.0.0.40-378f2a1d, endpoint: 10.0.0.40}
+- {name: 192.0.2.10-95f6534e, endpoint: 192.0.2.10}
+- {name: 192.0.2.11-132a4a03, endpoint: 192.0.2.11}
+- {name: 192.0.2.1-a7e3f2a8, endpoint: 192.0.2.1}
+- {name: www.cdn.example.net-da9b02c0, endpoint: www.cdn.example.net}
+- {name: 192.0.2.2-b3cc46bc, endpoint: 192.0.2.2}
+- {name: 192.0.2.3-eeabec6c, endpoint: 192.0.2.3}
 
 pools:
-- name: 192.0.2.1-e36fc9f5
-  addresses: [192.0.2.1-a7e3f2a8]
-- name: 192.0.2.2-865d58b1
-  addresses: [192.0.2.2-b3cc46bc]
-- name: 192.0.2.3-3b5eb7f3
-  addresses: [192.0.2.3-eeabec6c]
-- name: www.cdn.example.net-9038099e
-  type: domain
-  addresses: [www.cdn.example.net-da9b02c0]
+- name: 192.0.2.40-328fefac
+  addresses: [192.0.2.40-030156cd]
+- name: 10.0.0.40-70c43cf1
+  addresses: [10.0.0.40-378f2a1d]
 - name: 192.0.2.10, 192.0.2.11-5b47a972
   policy: weight
   addresses:
   - {address: 192.0.2.10-95f6534e, weight: 3}
   - 192.0.2.11-132a4a03
-- name: 192.0.2.40-328fefac
-  addresses: [192.0.2.40-030156cd]
-- name: 10.0.0.40-70c43cf1
-  addresses: [10.0.0.40-378f2a1d]
+- name: 192.0.2.1-e36fc9f5
+  addresses: [192.0.2.1-a7e3f2a8]
+- name: www.cdn.example.net-9038099e
+  type: domain
+  addresses: [www.cdn.example.net-da9b02c0]
+- name: 192.0.2.2-865d58b1
+  addresses: [192.0.2.2-b3cc46bc]
+- name: 192.0.2.3-3b5eb7f3
+  addresses: [192.0.2.3-eeabec6c]
 
 access_domains:
-- name: www.example.com
-  ttl: 600
-  enabled: true
-  policy: source_nearest
-  pools:
-  - pool: 192.0.2.1-e36fc9f5
-    lines: [default]
-  - pool: 192.0.2.2-865d58b1
-    lines: [telecom]
-  - pool: 192.0.2.3-3b5eb7f3
-    lines: [unicom, cn_mobile_guangdong]
-  - pool: www.cdn.example.net-9038099e
-    lines: [oversea]
-- name: static.example.com
-  enabled: true
-  pools: ['192.0.2.10, 192.0.2.11-5b47a972']
 - name: office.example.com
   ttl: 600
   enabled: true
@@ -90,17 +74,34 @@ access_domains:
   - pool: 192.0.2.40-328fefac
     lines: [default]
   - pool: 10.0.0.40-70c43cf1
-    lines: [line-17]
+    lines: [head-office-b4845bd5]
+- name: static.example.com
+  enabled: true
+  pools: ['192.0.2.10, 192.0.2.11-5b47a972']
+- name: www.example.com
+  ttl: 600
+  enabled: true
+  policy: source_nearest
+  pools:
+  - pool: 192.0.2.1-e36fc9f5
+    lines: [default]
+  - pool: www.cdn.example.net-9038099e
+    lines: [oversea]
+  - pool: 192.0.2.2-865d58b1
+    lines: [telecom]
+  - pool: 192.0.2.3-3b5eb7f3
+    lines: [unicom, cn_mobile_guangdong]
 
 lines:
-- name: line-17
+- name: head-office-b4845bd5
   title: Head office
   networks: [10.0.0.0/22]
 
 # Messages:
-# 9 names read: 9 answer the same, 0 differ
+# 11 names read: 10 answer the same, 1 differ
 # written: 9 record sets, 3 access domains, 6 lines
+# differences:
+#   shop.example.com  is forwarded to https://shop.example.net/, which has no equivalent; point the name to a web server that redirects
 # notes:
-#   shop.example.com  is forwarded to https://shop.example.net/, which has no equivalent: a web server has to redirect
 #   old.example.com  A 192.0.2.99 is switched off at the provider: left out
 #   example.com  its NS record is dns1.hichina.com.: name your own name servers with --nameserver

@@ -1,0 +1,302 @@
+"""Converts the access domains of GTM 3.0, with the pools and addresses that they use. All keep their names."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from trunkline.documents.dns_name import normalize_hosted_name
+from trunkline.documents.reference import Judgement
+from trunkline.providers.alibaba_gtm.monitors import Template, read_template
+from trunkline.providers.alibaba_gtm.responses import (
+    ADDRESS,
+    ALERT_FIELDS,
+    ALERTS_NOTE,
+    MEMBER_KIND,
+    POOL,
+    TEMPLATE,
+    GtmObject,
+    Responses,
+    entries_of,
+)
+from trunkline.providers.answers import POOL_TYPE_OF, Body
+from trunkline.providers.by_line.line_names import built_in_line
+from trunkline.providers.conversion import Conversion
+from trunkline.providers.naming import generated_name
+from trunkline.providers.settings import Settings, Unusable
+
+POLICIES = ("round_robin", "sequence", "weight", "source_nearest")
+SEQUENCE_MODES = ("preemptive", "non_preemptive", "nonPreemptive")
+JUDGEMENTS = tuple(judgement.value for judgement in Judgement)
+MAX_WEIGHT = 100
+MAX_TTL = 86_400
+
+
+class _Member(NamedTuple):
+    """A pool in an access domain, or an address in a pool. It `is_active` if a non-preemptive sequence answers it."""
+
+    target: GtmObject
+    serial: int
+    weight: int
+    lines: tuple[str, ...]
+    is_active: bool
+
+
+def convert_gtm(responses: Responses, conversion: Conversion) -> None:
+    """Adds all access domains. The records must have been added, because an access domain replaces some of them."""
+    responses.finish()
+    templates: dict[str, Template] = {}
+    for id, template in responses.objects[TEMPLATE].items():
+        with conversion.reading_object(f"the template {template.name}"):
+            templates[id] = read_template(template, conversion)
+    names: dict[GtmObject, str] = {}
+    for instance in responses.instances:
+        with conversion.reading_object(f"the access domain {instance.name}"):
+            names[instance] = _read_name(instance, conversion)
+    used: set[GtmObject] = set()
+    objects: dict[tuple[str, str], Body] = {}
+    for instance, name in names.items():
+        builder = _Builder(name, responses, templates, conversion, used)
+        with conversion.reading(name, "its access domain"):
+            builder.add_access_domain(instance)
+            objects |= builder.objects
+    for (section, _), body in objects.items():
+        conversion.add_object(section, body)
+    _read_unused(responses, templates, conversion, used)
+
+
+def _read_name(instance: GtmObject, conversion: Conversion) -> str:
+    """The name of an access domain. Its zone is added."""
+    zone = normalize_hosted_name(instance.text("ScheduleZoneName"))
+    host = instance.text("ScheduleHostname", "@")
+    name = instance.text("ScheduleDomainName", f"{host}.{zone}").removeprefix("@.")
+    conversion.zones.add(zone)
+    return normalize_hosted_name(name)
+
+
+def _read_unused(
+    responses: Responses, templates: dict[str, Template], conversion: Conversion, used: set[GtmObject]
+) -> None:
+    """Reads the objects that no access domain uses, so that only their unknown settings are listed."""
+    unused = [
+        gtm_object
+        for kind in (POOL, ADDRESS, TEMPLATE)
+        for gtm_object in responses.objects[kind].values()
+        if gtm_object not in used
+    ]
+    for gtm_object in unused:
+        label = f"the {gtm_object.kind.noun} {gtm_object.name}"
+        builder = _Builder(label, responses, templates, Conversion(), set())  # what it lists concerns no client
+        with conversion.reading_object(label):
+            if gtm_object.kind is POOL:
+                builder.add_pool(gtm_object, "")
+            elif gtm_object.kind is ADDRESS:
+                builder.add_address(gtm_object, is_flattened=False)
+        conversion.note(label, "no access domain in the export uses it: left out")
+
+
+class _Builder:
+    """Makes the `objects` for one name, by section and key, and adds what it has read to `used`."""
+
+    def __init__(
+        self,
+        name: str,
+        responses: Responses,
+        templates: dict[str, Template],
+        conversion: Conversion,
+        used: set[GtmObject],
+    ) -> None:
+        self._name = name
+        self._responses = responses
+        self._templates = templates
+        self._conversion = conversion
+        self._used = used
+        self.objects: dict[tuple[str, str], Body] = {}
+
+    def add_access_domain(self, instance: GtmObject) -> None:
+        """At the apex, pools of domain names are flattened, and the type CNAME becomes A and AAAA."""
+        exported_type = instance.choice("ScheduleRrType", ("A", "AAAA", "CNAME"))
+        is_apex = self._name in self._conversion.zones
+        is_enabled = _is_enabled(instance)
+        self._list_other_settings(instance)
+        for type in POOL_TYPE_OF if is_apex and exported_type == "CNAME" else [exported_type]:
+            body: Body = {"name": self._name, "type": type}
+            if ttl := instance.number("Ttl"):
+                body["ttl"] = min(ttl, MAX_TTL)
+            body["enabled"] = is_enabled
+            body |= _policy(instance, "AddressPoolLbStrategy") | _remark(instance)
+            flattened_to = POOL_TYPE_OF[type] if is_apex else ""
+            body["pools"] = [
+                {"pool": self.add_pool(member.target, flattened_to), **self._share(member, body)}
+                for member in self._members(instance, body)
+            ]
+            self.objects["access_domains", f"{self._name}/{type}"] = body
+        if not self._takes_name(exported_type, is_enabled=is_enabled):
+            self.objects.clear()
+
+    def add_pool(self, pool: GtmObject, flattened_to: str) -> str:
+        """Returns the pool's name. A pool of domain names is `flattened_to` IPv4 or IPv6 if that is given."""
+        self._used.add(pool)
+        if not pool.is_exported and "Addresses" not in pool:
+            self._responses.require_list(POOL, "the addresses of pools")
+            raise Unusable(f"the addresses of its pool {pool.name} are not in the export", f"add {POOL.command}")
+        type = pool.choice("AddressPoolType", ("IPv4", "IPv6", "domain"))
+        is_flattened = bool(flattened_to) and type == "domain"
+        body: Body = {"name": pool.name, "type": type}
+        if is_flattened:
+            body = {"name": f"{pool.name} (as {flattened_to})", "type": flattened_to}
+        body |= _common_fields(pool) | _policy(pool, "AddressLbStrategy")
+        body["addresses"] = [
+            {"address": self.add_address(member.target, is_flattened=is_flattened), **self._share(member, body)}
+            for member in self._members(pool, body)
+        ]
+        if is_flattened and body["policy"] == "round_robin":
+            body["policy"] = "weight"  # an answer has one of the domain names, not the addresses of all
+        return self._add("pools", body)
+
+    def add_address(self, address: GtmObject, *, is_flattened: bool) -> str:
+        """Returns the address's name."""
+        self._used.add(address)
+        address.skip("Type")  # it follows from the endpoint
+        body: Body = {"name": address.name, "endpoint": address.text("Address").rstrip(".")}
+        if is_flattened:
+            body |= {"name": f"{address.name} (flattened)", "flatten": True}
+        body |= _common_fields(address)
+        manual_status = address.choice("ManualAvailableStatus", ("available", "unavailable"))
+        if address.choice("AvailableMode", ("auto", "manual")) == "manual":
+            body |= {"mode": "manual", "manual_status": manual_status}
+        if monitors := self._monitors(address):
+            body["monitors"] = monitors
+        return self._add("addresses", body)
+
+    def _monitors(self, address: GtmObject) -> list[Body]:
+        is_unchecked = any(copy.peek("HealthStatus") == "ok_no_monitor" for copy in address.copies)
+        if not (address.is_exported or "HealthTasks" in address or is_unchecked):
+            self._responses.require_list(ADDRESS, "the health checks of addresses")
+            difference = f"the health checks of the address {address.name} are not in the export: it is not checked"
+            self._conversion.differs(self._name, difference, f"add all pages of {ADDRESS.command}")
+        tasks = address.longest(_tasks)
+        if not tasks and (check := self._conversion.default_check):
+            name = generated_name(check.monitor["name"], check.monitor)
+            return [{"monitor": self._add("monitors", check.monitor | {"name": name})}]
+        references = []
+        for template_id, port in tasks:
+            if monitor := self._add_monitor(template_id, address):
+                has_port = port and monitor["protocol"] != "ping"
+                references.append({"monitor": monitor["name"], **({"port": port} if has_port else {})})
+        return references
+
+    def _add_monitor(self, template_id: str, address: GtmObject) -> Body | None:
+        if template_id not in self._templates:
+            self._responses.require_list(TEMPLATE, "the templates of health checks")
+            difference = f"the address {address.name} is not checked by {template_id}, which is missing or left out"
+            self._conversion.differs(self._name, difference, f"add all pages of {TEMPLATE.command}, or a monitor")
+            return None
+        self._used.add(self._responses.objects[TEMPLATE][template_id])
+        monitor, sources = self._templates[template_id]
+        for settings in sources:
+            settings.use()
+        if monitor["protocol"] in ("http", "https") and "host" not in monitor:
+            difference = f"the check {monitor['name']} has no host: it sends the server's address, not the main domain"
+            self._conversion.differs(self._name, difference, "set its host")
+        self._add("monitors", monitor)
+        return monitor
+
+    def _members(self, owner: GtmObject, body: Body) -> Sequence[_Member]:
+        """The pools or addresses of an object in their order. `body` has the object's policy."""
+        kind = MEMBER_KIND[owner.kind]
+        targets = self._responses.objects[kind]
+
+        def read_members(copy: Settings) -> list[_Member]:
+            return [_member(targets[entry.text(kind.id_field)], entry) for entry in entries_of(copy, kind)]
+
+        members = sorted(owner.longest(read_members), key=lambda member: member.serial)
+        active = next((member.target for member in members[1:] if member.is_active), None)
+        if active and body.get("sequence_mode") == "non_preemptive":
+            difference = f"has failed over to {active.name} and stays there: here it begins with the first {kind.noun}"
+            self._conversion.differs(self._name, difference, f"change the order, or drain the first {kind.noun} once")
+        return members
+
+    def _share(self, member: _Member, body: Body) -> Body:
+        """The weight or the lines of a member, if the policy in `body` uses them."""
+        if body["policy"] == "weight":
+            if not 1 <= member.weight <= MAX_WEIGHT:
+                raise Unusable(f"the weight {member.weight} of {member.target.name} is not between 1 and {MAX_WEIGHT}")
+            return {"weight": member.weight}
+        if body["policy"] != "source_nearest":
+            return {}
+        codes = {line_name: built_in_line(line_name) for line_name in member.lines}
+        for line_name, code in codes.items():
+            if code:
+                self._conversion.saw(self._name, "", code)
+            else:
+                difference = f"{member.target.name} is not on the line {line_name}, which trunkline does not know"
+                self._conversion.differs(self._name, difference, "define that line by its networks")
+        return {"lines": list(dict.fromkeys(filter(None, codes.values())))}
+
+    def _list_other_settings(self, instance: GtmObject) -> None:
+        if any(copy.peek(key) for copy in instance.copies for key in ALERT_FIELDS):
+            self._conversion.note(self._name, ALERTS_NOTE)
+        instance.skip(*ALERT_FIELDS)
+        if instance.choice("ScheduleZoneMode", ("custom", "sys_assign")) == "sys_assign":
+            difference = "is in a zone of Alibaba Cloud, which you cannot delegate to your nodes"
+            self._conversion.differs(self._name, difference, "rename it, and change the CNAMEs that lead to it")
+
+    def _takes_name(self, type: str, *, is_enabled: bool) -> bool:
+        """Removes the records that an enabled access domain hides, if trunkline cannot keep them beside it.
+
+        False if the access domain is disabled, and such records answer.
+        """
+        key = (self._name, type)
+        has_cname = (self._name, "CNAME") in self._conversion.records
+        if not is_enabled and (key in self._conversion.steered or has_cname):
+            self._conversion.note(self._name, "its access domain is switched off, and its records answer: left out")
+            return False
+        hidden = self._conversion.steered.pop(key, None)
+        if hidden or (type == "CNAME" and self._conversion.records.pop(key, None)):
+            self._conversion.note(self._name, f"its {type} records are hidden by its access domain: left out")
+        return True
+
+    def _add(self, section: str, body: Body) -> str:
+        name: str = body["name"]
+        self.objects[section, name] = body
+        return name
+
+
+def _member(target: GtmObject, entry: Settings) -> _Member:
+    is_wrapped = isinstance(entry.peek("RequestSource"), dict)
+    lines = entry.child("RequestSource").texts("RequestSource") if is_wrapped else entry.texts("RequestSource")
+    is_active = entry.flag("SeqNonPreemptiveSchedule", False)
+    return _Member(target, entry.number("SerialNumber", 0), entry.number("WeightValue", 1), lines, is_active)
+
+
+def _tasks(address: Settings) -> list[tuple[str, int | None]]:
+    """The template and the port of each health check."""
+    tasks = address.child("HealthTasks").children("HealthTask")
+    return [(task.text("TemplateId"), task.number("Port", None)) for task in tasks]
+
+
+def _is_enabled(gtm_object: GtmObject) -> bool:
+    return gtm_object.choice("EnableStatus", ("enable", "disable")) == "enable"
+
+
+def _common_fields(gtm_object: GtmObject) -> Body:
+    """The fields that pools and addresses have, unless they have their default."""
+    body: Body = {} if _is_enabled(gtm_object) else {"enabled": False}
+    judgement = gtm_object.choice("HealthJudgement", JUDGEMENTS)
+    if judgement != Judgement.ANY_OK:
+        body["judgement"] = judgement
+    return body | _remark(gtm_object)
+
+
+def _remark(gtm_object: GtmObject) -> Body:
+    remark = gtm_object.text("Remark")
+    return {"remark": remark} if remark else {}
+
+
+def _policy(gtm_object: GtmObject, policy_field: str) -> Body:
+    body = {"policy": gtm_object.choice(policy_field, POLICIES)}
+    mode = gtm_object.choice("SequenceLbStrategyMode", SEQUENCE_MODES)
+    if body["policy"] == "sequence" and mode != "preemptive":
+        body["sequence_mode"] = "non_preemptive"
+    return body

@@ -1,0 +1,1 @@
+"""What Alibaba Cloud DNS and DNSPod have in common: records that belong to a line, in responses and in tables."""

@@ -1,0 +1,185 @@
+"""Reads the tables that the providers' consoles export, in Chinese or English, as records like those of their APIs."""
+
+from __future__ import annotations
+
+import re
+import unicodedata
+from collections.abc import Iterator, Sequence
+from pathlib import PurePath
+from typing import NamedTuple
+
+from trunkline.documents.dns_name import normalize_hosted_name, unicode_name
+from trunkline.providers.by_line.reader import RecordReader, ZoneEntry
+from trunkline.providers.by_line.sheets import MIN_COLUMNS, Sheet, read_sheets
+from trunkline.providers.export import ExportFile, refused
+from trunkline.providers.settings import Unusable
+
+HEADINGS = {
+    "DomainName": ("域名", "主域名", "Domain", "Domain Name"),
+    "Host": ("主机记录", "主机", "Host", "Hostname", "Host Record", "RR"),
+    "Type": ("记录类型", "类型", "Type", "Record Type"),
+    "Line": ("线路", "Line"),
+    "Value": ("记录值", "Value", "Record Value"),
+    "Priority": ("MX优先级", "优先级", "MX", "MX Priority", "Priority"),
+    "TTL": ("TTL", "TTL值", "TTL Value", "TTL Period"),
+    "Weight": ("权重", "Weight"),
+    "LbaStatus": ("负载策略", "负载均衡策略", "Load Strategy", "Load Balancing Policy"),
+    "Status": ("状态", "Status"),
+    "Remark": ("备注", "Remark", "Remarks", "Description"),
+    "RecordId": ("ID", "记录ID", "Record ID"),
+    "UpdatedOn": ("最后操作时间", "最后更新时间", "更新时间", "Last Updated", "Last Operation Time", "Update Time"),
+    "CreatedOn": ("创建时间", "Creation Time"),
+}
+"""By field, the headings of its column. Case, spaces and explanations in brackets do not matter."""
+
+LINE_HEADINGS = {
+    "alidns": ("解析线路", "解析请求来源", "ISP Line", "Resolution Line", "DNS Request Source", "Query Source"),
+    "dnspod": ("线路类型", "Split Zone"),
+}
+"""The headings of the column for lines that show whose table it is. The providers rank lines differently."""
+
+REQUIRED_FIELDS = frozenset({"Host", "Type", "Value"})
+TEXT_FIELDS = ("Host", "Value")
+"""The fields in which a dash is not the sign for an empty cell."""
+
+WEIGHT_SWITCHES = {"权重": "true", "weight": "true", "轮询": "false", "roundrobin": "false"}
+SECONDS_IN = {"秒": 1, "second": 1, "分钟": 60, "minute": 60, "小时": 3600, "hour": 3600, "天": 86_400, "day": 86_400}
+
+MAX_TITLE_LENGTH = 31
+"""The titles of sheets are cut to this length."""
+
+_IGNORED_IN_HEADINGS = re.compile(r"\(.*\)|[\s*_-]")
+_DURATION = re.compile(rf"([0-9]{{1,9}})\s*({'|'.join(SECONDS_IN)})s?", re.IGNORECASE)
+_WHOLE_DECIMAL = re.compile(r"([0-9]+)[.,]00?")
+_ZONE = re.compile(r"(?:[^\W_]+(?:-+[^\W_]+)*\.)+(?:[^\W\d_]{2,}|xn--[a-z0-9-]+)")
+
+
+class _Row(NamedTuple):
+    """What messages call a row, the fields of all columns, and the cells that are not empty."""
+
+    label: str
+    fields: Sequence[str]
+    cells: dict[str, str]
+
+
+def table_entries(file: ExportFile, reader: RecordReader, given_zones: Sequence[str]) -> list[ZoneEntry]:
+    """The records in all sheets of a file. `given_zones` are those of --zone."""
+    sheets = [sheet for sheet in read_sheets(file) if sheet.rows]
+    tables = [sheet for sheet in sheets if any(map(_headings, sheet.rows.values()))]
+    if not tables:
+        cause = "it is neither JSON, nor a table with the columns 主机记录, 记录类型 and 记录值 (Host, Type and Value)"
+        raise refused(file, cause, "export the records as xlsx or CSV; for a zone file use trunkline apply --origin")
+    entries = []
+    for sheet in sheets:
+        place = f"{file.name}, sheet {sheet.title}" if len(sheets) > 1 else file.name
+        if sheet not in tables:
+            reader.conversion.differs(
+                place, "left out, because it has no headings of records", "add them if it has records"
+            )
+            continue
+        # The operator knows better than the title of a single sheet, which may be that of a renamed file.
+        title = "" if len(tables) == 1 and len(given_zones) == 1 else sheet.title
+        for label, fields, row in _rows(file, sheet, place, reader):
+            zone = row.pop("DomainName", "") or _zone_in_title(title, given_zones) or zone_of_file(file, given_zones)
+            with reader.conversion.reading_object(label):
+                zone = normalize_hosted_name(zone)
+                settings = reader.conversion.settings(_record(row, reader), label)
+                entries.append(ZoneEntry(zone, settings, may_lack_weight="Weight" not in fields))
+    return entries
+
+
+def zone_of_file(file: ExportFile, given_zones: Sequence[str]) -> str:
+    """The zone of a file that does not name it: the one of --zone, or of several the one that begins its name."""
+    if len(given_zones) == 1:
+        return given_zones[0]
+    if not given_zones:
+        raise refused(file, "it does not say which zone it is", "name it: --zone example.com")
+    file_name = PurePath(file.name).name.lower()
+    matches = [zone for zone in given_zones if _begins_with_zone(file_name, zone)]
+    if not matches:
+        remedy = f"begin its name with the zone, such as {given_zones[0]}.json, or import one zone at a time"
+        raise refused(file, "it does not say which of the zones it is", remedy)
+    return max(matches, key=len)
+
+
+def _begins_with_zone(file_name: str, zone: str) -> bool:
+    spellings = (zone, unicode_name(zone))
+    return any(re.match(rf"{re.escape(spelling)}(?![a-z0-9])", file_name) for spelling in spellings)
+
+
+def _zone_in_title(title: str, given_zones: Sequence[str]) -> str:
+    """The zone that the title of a sheet names; empty if it is no domain name."""
+    if len(title) < MAX_TITLE_LENGTH:
+        return title if _ZONE.fullmatch(title) else ""
+    return next((zone for zone in given_zones if zone.startswith(title.lower())), "")
+
+
+def _rows(file: ExportFile, sheet: Sheet, place: str, reader: RecordReader) -> Iterator[_Row]:
+    """The rows with records. Headings may be repeated, as in several exports joined into one."""
+    fields: list[str] = []
+    for number, cells in sheet.rows.items():
+        label = f"{place}, row {number}"
+        if headings := _headings(cells):
+            _refuse_other_provider(file, headings, reader.source)
+            fields = _fields(headings)
+        elif fields:
+            yield _Row(label, fields, _filled_cells(fields, cells))
+        elif sum(map(bool, cells)) >= MIN_COLUMNS:  # more than a title
+            reader.conversion.differs(label, "left out, because it is above the headings", "move a record below them")
+
+
+def _headings(cells: list[str]) -> list[str]:
+    """The headings in a row; empty for other rows. DNSPod's CSV has bars between them, but tabs between values."""
+    headings = cells if any(cells[1:]) else cells[0].split("|")
+    fields = {_FIELDS.get(_key(heading)) for heading in headings}
+    return headings if fields >= REQUIRED_FIELDS else []
+
+
+def _refuse_other_provider(file: ExportFile, headings: Sequence[str], source: str) -> None:
+    for other_source, line_headings in LINE_HEADINGS.items():
+        for heading in headings:
+            if other_source != source and _key(heading) in map(_key, line_headings):
+                remedy = f"use trunkline import {other_source}; if it is from {source}, rename that column to Line"
+                raise refused(file, f"its column {heading} shows that it is an export for {other_source}", remedy)
+
+
+def _fields(headings: Sequence[str]) -> list[str]:
+    """The field of each column. An unknown or repeated heading gets a name that no reader asks for, so it is listed."""
+    fields: list[str] = []
+    for number, heading in enumerate(headings, start=1):
+        field = _FIELDS.get(_key(heading))
+        fields.append(field if field and field not in fields else f"column {number} ({heading})")
+    return fields
+
+
+def _filled_cells(fields: Sequence[str], cells: Sequence[str]) -> dict[str, str]:
+    row = {}
+    for index, cell in enumerate(cells):
+        field = fields[index] if index < len(fields) else f"column {index + 1}"
+        if cell.strip("-") or (cell and field in TEXT_FIELDS):
+            row[field] = cell
+    return row
+
+
+def _record(row: dict[str, str], reader: RecordReader) -> dict[str, str]:
+    """The cells of a row with the names and values that the provider's API has."""
+    if "Host" not in row:
+        raise Unusable("it has no host", "write @ for the zone itself")
+    record = dict(row)
+    for field in ("TTL", "Weight", "Priority"):
+        if decimal := _WHOLE_DECIMAL.fullmatch(row.get(field, "")):
+            record[field] = decimal[1]
+    if duration := _DURATION.fullmatch(row.get("TTL", "")):
+        record["TTL"] = str(int(duration[1]) * SECONDS_IN[duration[2].lower()])
+    if policy := row.get("LbaStatus"):
+        record["LbaStatus"] = WEIGHT_SWITCHES.get(_key(policy), policy)
+    api_names = {"Host": reader.host_field, "Priority": reader.priority_field}
+    return {api_names.get(field, field): value for field, value in record.items()}
+
+
+def _key(heading: str) -> str:
+    return _IGNORED_IN_HEADINGS.sub("", unicodedata.normalize("NFKC", heading)).casefold()
+
+
+_FIELDS = {_key(heading): field for field, headings in HEADINGS.items() for heading in headings}
+_FIELDS |= {_key(heading): "Line" for headings in LINE_HEADINGS.values() for heading in headings}
