@@ -92,6 +92,12 @@ def test_a_table_is_converted(case):
     assert result.answers(ZONE, "TXT") == always('"v=a; b"')
 
 
+@pytest.mark.parametrize("ttl", ["86400", "86400.0", '"86,400"', "86 400", "1 天", "24 hours"])
+def test_a_ttl_may_be_formatted(ttl):
+    table = f"Host,Type,Line,Value,TTL\nwww,A,默认,{ONE},{ttl}\nwww,A,电信,{TWO},{ttl}\n"
+    assert imported("alidns", {"a.csv": table}, [ZONE]).config.access_domains[f"{WWW}/A"].ttl == 86_400
+
+
 TWO_ADDRESSES = f"Host,Type,Value,Weight,负载策略\nwww,A,{ONE},{{}},{{policy}}\nwww,A,{TWO},{{}},{{policy}}\n"
 
 

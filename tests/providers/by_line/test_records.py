@@ -257,7 +257,7 @@ def test_chinese_names_are_converted_to_ascii():
     assert result.answers("xn--czrs0t.xn--fsqu00a.xn--fiqs8s") == always(ONE)
 
 
-def test_the_files_of_several_zones_of_dnspod_are_told_apart_by_their_names():
+def test_the_files_of_several_zones_of_dnspod_are_recognized_by_their_names():
     addresses = {"example.com": ONE, "example.com.cn": TWO}
     files = {f"a/{zone}-1.json": json.dumps(dnspod_page(f"www|A|{address}")) for zone, address in addresses.items()}
     result = imported("dnspod", files, addresses)

@@ -51,6 +51,6 @@ access_domains:
 # 1 name read: 1 answer the same, 0 differ
 # written: 1 record set, 1 access domain, 3 lines
 # notes:
-#   the template Web-IPv4  Alibaba Cloud checks from 2 of its locations: here your nodes and agents do
+#   the template Web-IPv4  Alibaba Cloud checks from 2 of its locations: after the move, your nodes and agents do
 #   gtm.example.com  its alert settings are not converted: add contact groups, see docs/alerts.md
 #   example.com  has no records in the export: if the node has this zone, delete it under `zones`, or `apply` removes its records

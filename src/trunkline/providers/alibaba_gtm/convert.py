@@ -213,7 +213,9 @@ class _Builder:
         members = sorted(owner.longest(read_members), key=lambda member: member.serial)
         active = next((member.target for member in members[1:] if member.is_active), None)
         if active and body.get("sequence_mode") == "non_preemptive":
-            difference = f"has failed over to {active.name} and stays there: here it begins with the first {kind.noun}"
+            difference = (
+                f"has failed over to {active.name} without preemption: trunkline begins with the first {kind.noun}"
+            )
             self._conversion.differs(self._name, difference, f"change the order, or drain the first {kind.noun} once")
         return members
 

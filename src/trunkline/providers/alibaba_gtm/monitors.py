@@ -37,7 +37,7 @@ def read_template(template: GtmObject, conversion: Conversion) -> Template:
     extended.skip(*EXTENDED_FIELDS)
     body["remark"] = template.text("Remark")
     if nodes := template.longest(lambda copy: copy.child("IspCityNodes").children("IspCityNode")):
-        note = f"Alibaba Cloud checks from {len(nodes)} of its locations: here your nodes and agents do"
+        note = f"Alibaba Cloud checks from {len(nodes)} of its locations: after the move, your nodes and agents do"
         conversion.note(f"the template {template.name}", note)
     for copy in template.copies:
         for node in copy.child("IspCityNodes").children("IspCityNode"):

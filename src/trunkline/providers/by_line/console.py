@@ -50,7 +50,8 @@ MAX_TITLE_LENGTH = 31
 
 _IGNORED_IN_HEADINGS = re.compile(r"\(.*\)|[\s*_-]")
 _DURATION = re.compile(rf"([0-9]{{1,9}})\s*({'|'.join(SECONDS_IN)})s?", re.IGNORECASE)
-_WHOLE_DECIMAL = re.compile(r"([0-9]+)[.,]00?")
+_FORMATTED_NUMBER = re.compile(r"([0-9]+(?:[.,\s][0-9]{3})*)(?:[.,]00?)?")
+"""Matches a whole number as spreadsheet programs may show it, such as 86,400 or 600.0."""
 _ZONE = re.compile(r"(?:[^\W_]+(?:-+[^\W_]+)*\.)+(?:[^\W\d_]{2,}|xn--[a-z0-9-]+)")
 
 
@@ -167,8 +168,8 @@ def _record(row: dict[str, str], reader: RecordReader) -> dict[str, str]:
         raise Unusable("it has no host", "write @ for the zone itself")
     record = dict(row)
     for field in ("TTL", "Weight", "Priority"):
-        if decimal := _WHOLE_DECIMAL.fullmatch(row.get(field, "")):
-            record[field] = decimal[1]
+        if number := _FORMATTED_NUMBER.fullmatch(row.get(field, "")):
+            record[field] = re.sub("[^0-9]", "", number[1])
     if duration := _DURATION.fullmatch(row.get("TTL", "")):
         record["TTL"] = str(int(duration[1]) * SECONDS_IN[duration[2].lower()])
     if policy := row.get("LbaStatus"):

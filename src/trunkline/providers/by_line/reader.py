@@ -61,7 +61,7 @@ class RecordReader(ABC):
         for name, entries_of_name in self._by_name(entries).items():
             records = []
             for entry in entries_of_name:
-                with self.conversion.reading(name, entry.settings.label):
+                with self.conversion.reading(name, "one record"):
                     if record := self.read_record(name, entry):
                         records.append(record)
             convert_name(name, records, self, self.conversion)

@@ -13,7 +13,7 @@ from trunkline.errors import DocumentError
 from trunkline.providers.export import ExportFile, refused
 
 MAX_UNPACKED_BYTES = 64 << 20
-"""The size of an xlsx file after unpacking. 100,000 records take about 45 MiB."""
+"""The size of an xlsx file after unpacking. 20,000 records with five columns take less than 6 MiB."""
 
 MAX_CELLS = 3_000_000
 """The cells of an xlsx file, including the empty ones before the last of each row, which take no room in the file."""

@@ -72,8 +72,10 @@ def _add_unsteered(name: str, type: str, records: Sequence[LineRecord], conversi
             f"has {type} records of its own on {', '.join(other_lines)}: all clients get those of {kept_line}",
             "only A, AAAA and CNAME records can depend on the line, so choose records that suit all clients",
         )
-    kept = [record for record in records if kept_line in record.lines]
-    conversion.record(name, type, _lowest_ttl(name, type, records, conversion), [record.data for record in kept])
+    kept_records = [record for record in records if kept_line in record.lines]
+    conversion.record(
+        name, type, _lowest_ttl(name, type, records, conversion), [record.data for record in kept_records]
+    )
 
 
 def _lowest_ttl(name: str, type: str, records: Sequence[LineRecord], conversion: Conversion) -> int | None:
@@ -146,7 +148,9 @@ class _SteeredName:
                 answers |= self._answer_of_custom_line(type, line)
         unanswered = [line for line, group in answers.items() if group is None and line != DEFAULT]
         if unanswered:
-            difference = f"clients on {', '.join(unanswered)} get no {type} records at the provider, but here they do"
+            difference = (
+                f"clients on {', '.join(unanswered)} get no {type} records at the provider, but do after the import"
+            )
             self._conversion.differs(self._name, difference, "give these lines a pool of their own")
         return {line: group for line, group in answers.items() if group}
 
@@ -200,7 +204,7 @@ class _SteeredName:
                 draws_one = True
             else:
                 difference = f"all its {records[0].type} records on {records[0].lines[0]} have the weight 0"
-                self._conversion.differs(self._name, f"{difference}: here they are answered", "delete the unused ones")
+                self._conversion.differs(self._name, f"{difference}: trunkline answers them", "delete the unused ones")
         if len(servers) == 1:
             return Group((Server(servers[0].endpoint),))
         return Group(tuple(servers), policy="weight" if draws_one else "round_robin")
