@@ -128,6 +128,23 @@ NOT_RUN = (
         instead="nsupdate writes a challenge with the server and key that the page gives each of these clients",
     ),
     NotRun(
+        (
+            "aliyun alidns DescribeDomainRecords --DomainName example.com --PageSize 500 > records.json",
+            "aliyun alidns DescribeDNSSLBSubDomains --DomainName example.com --PageSize 100 > weights.json",
+            "aliyun alidns DescribeCustomLines --DomainName example.com --PageSize 100 >> weights.json",
+            "aliyun alidns ListCloudGtmInstanceConfigs --PageNumber 1 --PageSize 100 > gtm.json",
+            "aliyun alidns ListCloudGtmAddressPools --PageNumber 1 --PageSize 100 >> gtm.json",
+            "aliyun alidns ListCloudGtmAddresses --PageNumber 1 --PageSize 100 >> gtm.json",
+            "aliyun alidns ListCloudGtmMonitorTemplates --PageNumber 1 --PageSize 100 >> gtm.json",
+            "tccli dnspod DescribeRecordList --Domain example.com --Limit 3000 > records.json",
+            "tccli dnspod DescribeDomainCustomLineList --Domain example.com > lines.json",
+            "tccli dnspod DescribeLineGroupList --Domain example.com >> lines.json",
+        ),
+        needs="an account at Alibaba Cloud or Tencent Cloud",
+        checked_by="tests/guides/stories.py",
+        instead="sample responses stand for their output, and the commands of the page convert them",
+    ),
+    NotRun(
         ("trunkline lines update",),
         needs="iptoasn.com",
         checked_by="tests/cli/test_line_table_jobs.py",

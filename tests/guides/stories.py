@@ -227,6 +227,29 @@ def move_from_octodns(reader: Reader) -> None:
 
 
 @story
+def move_from_alibaba(reader: Reader) -> None:
+    samples = {"records.json": "alidns-records-*", "weights.json": "alidns-weights.json", "gtm.json": "alidns-gtm.json"}
+    convert_samples(reader, "alidns", samples, ("records.json", "gtm.json", "records.csv"))
+
+
+@story
+def move_from_dnspod(reader: Reader) -> None:
+    samples = {"records.json": "dnspod-records.json", "lines.json": "dnspod-lines.json"}
+    convert_samples(reader, "dnspod", samples, ("records.json", "records.csv"))
+
+
+def convert_samples(reader: Reader, source: str, samples: dict[str, str], first_files: tuple[str, ...]) -> None:
+    """Pastes the import that begins with each of `first_files`, and applies it. `samples` has patterns of exports."""
+    for name, pattern in samples.items():
+        reader.write(name, "".join(path.read_text() for path in (ROOT / "tests/providers/exports").glob(pattern)))
+    reader.write("records.csv", "记录类型,主机记录,线路,记录值\nA,www,默认,192.0.2.1\nA,www,电信,192.0.2.2\n")
+    start_node(reader, options="--resolver 127.0.0.1:9")
+    for first_file in first_files:
+        reader.paste(f"trunkline import {source} {first_file}")
+        reader.run("trunkline apply gtm.yaml")
+
+
+@story
 def move_a_zone(reader: Reader) -> None:
     """One other node is the former provider, the resolver, and the server of the parent zone."""
     records = [

@@ -101,7 +101,7 @@ lines:
 # 11 names read: 10 answer the same, 1 differ
 # written: 9 record sets, 3 access domains, 6 lines
 # differences:
-#   shop.example.com  is forwarded to https://shop.example.net/, which has no equivalent; point the name to a web server that redirects
+#   shop.example.com  is forwarded to https://shop.example.net/, which has no equivalent; let a web server redirect it
 # notes:
 #   old.example.com  A 192.0.2.99 is switched off at the provider: left out
 #   example.com  its NS record is dns1.hichina.com.: name your own name servers with --nameserver

@@ -89,7 +89,7 @@ lines:
 # written: 5 record sets, 2 access domains, 10 lines
 # differences:
 #   api.example.com  is checked by D-Monitor (now OK), whose checks and spare servers are not in the export; make it an access domain with a monitor, or it never fails over
-#   go.example.com  is forwarded to https://www.example.net/, which has no equivalent; point the name to a web server that redirects
+#   go.example.com  is forwarded to https://www.example.net/, which has no equivalent; let a web server redirect it
 #   txt.example.com  has TXT records of its own on mobile: all clients get those of default; only A, AAAA and CNAME records can depend on the line, so choose records that suit all clients
 # notes:
 #   example.com  its NS record is f1g1ns1.dnspod.net.: name your own name servers with --nameserver

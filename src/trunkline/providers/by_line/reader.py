@@ -82,7 +82,7 @@ class RecordReader(ABC):
         if any(word in type for word in FORWARDING):
             self.conversion.saw(name, "A")
             difference = f"is forwarded to {value}, which has no equivalent"
-            self.conversion.differs(name, difference, "point the name to a web server that redirects")
+            self.conversion.differs(name, difference, "let a web server redirect it")
             return None
         if weight is not None and weight < 0:
             raise Unusable(f"its weight is {weight}")
