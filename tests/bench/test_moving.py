@@ -1,0 +1,11 @@
+"""A short run of the benchmark in which PowerDNS is the former provider."""
+
+import pytest
+from moving import EXPECTED, MIN_NAMES, POWERDNS, SCHEMA, move, reported
+
+
+@pytest.mark.skipif(not (POWERDNS and SCHEMA.exists()), reason="needs PowerDNS: `make tools` installs it")
+def test_exactly_the_differences_planted_in_powerdns_are_found(tmp_path):
+    comparison, _ = move(MIN_NAMES, tmp_path, ["--rate", "1000"])
+    assert reported(comparison) == EXPECTED
+    assert (comparison["unanswered"], comparison["ttl_differences"], comparison["subnets"]) == ([], [], "used")
