@@ -162,5 +162,5 @@ def test_no_other_change_leaves_an_override_without_its_address(gtm: Client) -> 
     creation = gtm.put(address("a")).revision
     gtm.put(override("a", "drain"))
     for change in (lambda: gtm.apply([other], prune=True), lambda: gtm.rollback(without), lambda: gtm.undo(creation)):
-        with pytest.raises(DocumentError, match="trunkline override a clear"):
+        with pytest.raises(DocumentError, match="trunkline undrain a"):
             change()

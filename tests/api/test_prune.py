@@ -35,14 +35,14 @@ def test_an_empty_node_can_be_pruned(gtm: Client) -> None:
 def test_an_address_with_an_override_is_not_pruned(gtm: Client) -> None:
     gtm.apply([address("a"), address("b")])
     gtm.put(override("a", "down"))
-    with pytest.raises(DocumentError, match="trunkline override a clear"):
+    with pytest.raises(DocumentError, match="trunkline undrain a"):
         gtm.apply([address("b")], prune=True)
 
 
 def test_an_address_with_planned_maintenance_is_neither_pruned_nor_deleted(gtm: Client) -> None:
     planned = Maintenance.model_validate({"name": "a", "reason": "disks", "starts": 4e9, "ends": 5e9})
     gtm.apply([address("a"), address("b"), planned])
-    with pytest.raises(DocumentError, match="trunkline delete maintenance a"):
+    with pytest.raises(DocumentError, match="trunkline undrain --series a"):
         gtm.apply([address("b")], prune=True)
     with pytest.raises(StillReferenced, match="maintenance a"):
         gtm.delete("address", "a")

@@ -66,7 +66,7 @@ def test_all_addresses_of_a_pool_are_drained_and_released_together(run: Run, gtm
     before = gtm.history(limit=1)[0].revision
     output = run("drain", "--pool", "Site", "server-telecom", "--reason", "new racks").stdout
     assert "2 addresses are no longer in any answer; they expire from caches in" in output
-    assert "to end the drain: trunkline override server-telecom server-unicom clear" in output
+    assert "to end the drain: trunkline undrain server-telecom server-unicom" in output
     assert gtm.history(limit=1)[0].revision == before + 1
     assert "Site is a pool: write --pool Site" in run("drain", "Site", "--reason", "x").stderr
     assert run("drain", "--reason", "x").exit_code == 2
@@ -82,16 +82,18 @@ def test_a_drain_can_wait_until_caches_have_expired(run: Run, gtm: Client, monke
     began = time.time()
     monkeypatch.setattr(drain.time, "time", lambda: began + sum(slept))
     ended = run("drain", "server-telecom", "--reason", "new disks", "--wait")
-    output, way_back = ended.stdout.splitlines()
+    *_, output, way_back = ended.stdout.splitlines()
     assert output == "server-telecom is no longer in any answer; caches have expired"
-    assert "trunkline override server-telecom clear" in way_back
+    assert "trunkline undrain server-telecom" in way_back
     assert sum(slept) == pytest.approx(60, abs=2)
 
 
 def test_a_drain_does_not_wait_if_the_address_is_still_answered(run: Run, gtm: Client) -> None:
     gtm.apply([override(name, "drain") for name in ("server-mobile", "server-telecom", "server-unicom")])
     ended = run("drain", "server-telecom", "--reason", "new disks", "--wait")
-    assert (ended.exit_code, ended.stdout) == (5, "")
+    assert ended.exit_code == 5
+    assert "no longer in any answer" not in ended.stdout
+    assert "to end the drain: trunkline undrain server-telecom" in ended.stderr
     assert "still answered for gtm.example.com/A: no other address is available" in ended.stderr
 
 
@@ -187,7 +189,7 @@ def test_a_failed_command_has_a_code_and_a_message(run: Run, code: int, typed: s
 def test_an_address_with_a_similar_name_is_not_affected(run: Run, gtm: Client) -> None:
     gtm.apply([address("server-telecom-2", "127.7.7.7"), zone("example.net"), domain("x.example.net")])
     output = run("drain", "server-telecom-2", "--reason", "x").stdout
-    assert output.startswith("server-telecom-2 is no longer in any answer; caches have expired\n")
+    assert "\nserver-telecom-2 is no longer in any answer; caches have expired\n" in output
 
 
 def test_forgotten_records_of_dynamic_updates_can_be_deleted(run: Run, gtm: Client) -> None:

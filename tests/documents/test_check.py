@@ -42,9 +42,9 @@ CASES: list[tuple[list[Document], str]] = [
     ([address("a", monitors=["web"])], "address a: monitors.0.monitor: there is no monitor web (declare"),
     ([HOME, domain(pools=["P"])], "access_domain gtm.example.com/A: pools.0.pool: there is no pool P (declare"),
     ([override("a", "down")], "there is no address a (declare the address first, or in the same apply; or clear the o"
-     "verride: `trunkline override a clear`)"),
+     "verride: `trunkline undrain a`)"),
     ([override("server-telcom", "down"), address("server-telecom")],
-     "(did you mean server-telecom? or clear the override: `trunkline override server-telcom clear`)"),
+     "(did you mean server-telecom? or clear the override: `trunkline undrain server-telcom`)"),
     ([pool("P", ["a", "b", "a"]), *AB], "pool P: addresses.2: address a is listed twice (keep one)"),
     ([HOME, domain(pools=["P", "P"]), P, *AB], "gtm.example.com/A: pools.1: pool P is listed twice"),
     ([pool("P", ["a", "b"]), address("a"), address("b")], "addresses.1.address: b and a have the same endpoint"),

@@ -98,7 +98,7 @@ async def test_rollback_with_broken_references_is_refused_and_writes_nothing(tmp
     async with healthy(NodeHarness(tmp_path)) as harness:
         before = harness.node.config.revision
         await harness.put(given.address("spare", "192.0.2.9"), given.override("spare", "down"))
-        with pytest.raises(DocumentError, match=r"override spare.*trunkline override spare clear"):
+        with pytest.raises(DocumentError, match=r"override spare.*trunkline undrain spare"):
             await rollback(harness.node, before, **ACCOUNT)
         assert harness.node.config.revision == await harness.store.revision() == before + 1
 

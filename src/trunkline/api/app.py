@@ -25,6 +25,7 @@ from trunkline.api import (
     scenarios,
     status,
     tokens,
+    undrain,
     zones,
 )
 from trunkline.api.errors import AccessLog, translate_errors
@@ -64,6 +65,7 @@ ROUTERS = (
     diagnostics.router,
     line_table.router,
     operations.router,
+    undrain.router,
     logs.router,
     scenarios.router,
     tokens.router,

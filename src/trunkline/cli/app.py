@@ -40,7 +40,10 @@ COMMANDS: Groups = {
         "undo": Entry("Undo one revision, and keep the later ones", "trunkline.cli.change:undo"),
     },
     "Operate": {
-        "drain": Entry("Take an address out of the answers, for maintenance", "trunkline.cli.drain:drain"),
+        "drain": Entry("Take addresses out of the answers, now or later", "trunkline.cli.drain:drain"),
+        "undrain": Entry("Put addresses back, or cancel planned maintenance", "trunkline.cli.undrain:undrain"),
+        "silence": Entry("Stop the alerts about a known failure for a time", "trunkline.cli.silence:silence"),
+        "unsilence": Entry("End a silence", "trunkline.cli.silence:unsilence"),
         "drill": Entry("Test a failover: take a server out for a while", "trunkline.cli.drill:drill"),
         "override": Entry("Force an address up or down", "trunkline.cli.change:override"),
         "brake": Entry("Show or release changes of answers that are held", "trunkline.cli.operations:brake"),

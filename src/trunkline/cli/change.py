@@ -2,15 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from enum import StrEnum
 from typing import Annotated
 
 import typer
 from rich.text import Text
 
+from trunkline.cli.addresses import (
+    Addresses,
+    Duration,
+    OverrideReason,
+    Pools,
+    chosen_addresses,
+    delete_each,
+    put_overrides,
+)
 from trunkline.cli.changes import effect_of, print_change, print_plan
-from trunkline.cli.drain import Addresses, Duration, OverrideReason, Pools, chosen_addresses, put_overrides
 from trunkline.cli.kinds import (
     CAN_BE_DISABLED,
     enable_arguments,
@@ -25,7 +32,7 @@ from trunkline.cli.options import AllNodes, DryRun, IfRevision, Reason
 from trunkline.cli.output import Output, document_title, state_text
 from trunkline.cli.session import Session
 from trunkline.documents.pool import Override
-from trunkline.errors import NotFound
+from trunkline.reasons.shell import shell_arguments
 from trunkline.results.documents import ApplyResult
 
 KindAndName = Annotated[
@@ -87,25 +94,10 @@ def override(
     """
     names = chosen_addresses(session.client, addresses, pools)
     if action is Action.CLEAR:
-        result = _clear(session.client, names, reason)
+        result = delete_each(session.client, Override.kind, names, reason)
     else:
         result = put_overrides(session.client, names, action.value, reason, duration)
     print_change(session, result, wait)
-
-
-def _clear(client: NodeClient, names: Sequence[str], reason: str) -> ApplyResult:
-    """Deletes the overrides of these addresses. Raises NotFound if none of them has one."""
-    results: list[ApplyResult] = []
-    for number, name in enumerate(names, 1):
-        try:
-            results.append(client.delete(Override.kind, name, why=reason))
-        except NotFound:
-            is_last = number == len(names)
-            if is_last and not results:
-                raise
-    documents = tuple(document for result in results for document in result.documents)
-    published = all(result.published for result in results)
-    return client.replace(results[-1], documents=documents, published=published)
 
 
 def delete(
@@ -135,8 +127,23 @@ def _set_enabled(session: Session, arguments: list[str], *, enabled: bool, reaso
             yield Text.assemble(f"{title} is ", state, f"; revision {result.revision}: {effect_of(result)}")
         else:
             yield Text.assemble(f"{title} is already ", state, f"; revision {result.revision}")
+        yield from _remaining_overrides(session.client, kind, key) if enabled else ()
 
     print_change(session, result, wait, render)
+
+
+def _remaining_overrides(client: NodeClient, kind: str, key: str) -> Output:
+    """Says if an enabled address, or addresses of an enabled pool, are still out of the answers."""
+    if kind == "access_domain":
+        return
+    is_pool = kind == "pool"
+    names = [member["address"] for member in client.get(kind, key).body.get("addresses", ())] if is_pool else [key]
+    for override in client.list(Override.kind).body:
+        name = override["name"]
+        if name in names and override["state"] != "up":
+            state = "drained" if override["state"] == "drain" else "forced down"
+            yield Text(f"{name} is still {state}: {override['reason']}", "yellow")
+            yield f"to put it back: trunkline undrain {shell_arguments(name)}"
 
 
 def _find_document(session: Session, arguments: list[str]) -> tuple[str, str]:

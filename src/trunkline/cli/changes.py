@@ -91,6 +91,24 @@ def render_plan(plan: Plan, locate: Locate = list, *, list_all: bool = False) ->
     yield Text(summary)
 
 
+def render_moves(plan: Plan) -> Output:
+    """The preview of taking servers out or putting them back: where clients go, the traffic, and the warnings."""
+    groups = group_answers(plan.answers).groups
+    if groups:
+        rows = table("access domain", "line", "now", "then")
+        for group in groups[:MAX_ROWS]:
+            before = _answer_cell(answer_text(group.row, after=False, servers=plan.servers))
+            after = _answer_cell(answer_text(group.row, after=True, servers=plan.servers))
+            rows.add_row(first_names(group.access_domains), group.row.line, before, after)
+        yield rows
+        yield from more(len(groups) - MAX_ROWS, "rows")
+    else:
+        yield "no DNS answers change"
+    yield from render_loads(plan.traffic)
+    yield from _warnings(plan.warnings, list)
+    yield ""
+
+
 def changed_answers(answers: Sequence[AnswerChange], *, list_all: bool) -> Output:
     """The answers that a plan or a simulation changes.
 

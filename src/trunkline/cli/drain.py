@@ -1,102 +1,145 @@
-"""The command drain, and functions that other commands share: selecting addresses, and writing overrides."""
+"""The command drain: takes addresses out of the answers, now or at planned times."""
 
 from __future__ import annotations
 
 import math
 import time
-from collections.abc import Iterable, Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Mapping, Sequence
 from typing import Annotated
 
 import typer
 from rich.text import Text
 
+from trunkline.cli.addresses import (
+    Addresses,
+    Duration,
+    OverrideReason,
+    Pools,
+    chosen_addresses,
+    put_overrides,
+    require_address,
+    statuses_of,
+    title_of,
+)
+from trunkline.cli.changes import render_moves
 from trunkline.cli.errors import print_error
-from trunkline.cli.kinds import full_key, names_of
-from trunkline.cli.options import DURATION_EXAMPLES, LATER_EXAMPLES, read_duration, read_later_time
-from trunkline.cli.output import Output, format_time
+from trunkline.cli.options import DryRun, read_duration
+from trunkline.cli.output import Output, first_names, format_time
+from trunkline.cli.schedule import At, Repeats, TimeZone, describe_schedule, read_schedule
 from trunkline.cli.session import Session
 from trunkline.client import Client
+from trunkline.client.drains import DrainPreview, preview_drain
 from trunkline.documents.maintenance import Maintenance
-from trunkline.documents.pool import Override
-from trunkline.documents.reading.read import read_document
-from trunkline.errors import Conflict, NotFound
-from trunkline.reasons.shell import shell_arguments, shell_word
-from trunkline.results.documents import ApplyResult
-from trunkline.results.status import AddressStatus, OverrideStatus
-
-Address = Annotated[str, typer.Argument(help="Name of the address.", autocompletion=names_of("address"))]
-Addresses = Annotated[
-    list[str] | None,
-    typer.Argument(metavar="ADDRESS…", help="Names of the addresses.", autocompletion=names_of("address")),
-]
-Pools = Annotated[
-    list[str] | None,
-    typer.Option("--pool", help="All addresses of this pool; can be repeated.", autocompletion=names_of("pool")),
-]
-OverrideReason = Annotated[str, typer.Option("--reason", help="Why; shown wherever the address is shown.")]
-Duration = Annotated[str | None, typer.Option("--for", help=f"End after {DURATION_EXAMPLES}; default: never.")]
+from trunkline.errors import Conflict, NotReady
+from trunkline.reasons.shell import shell_arguments
+from trunkline.results.status import OverrideStatus
 
 COUNTDOWN_INTERVAL = 10.0
 """Seconds between two lines of the countdown."""
-
-
-def put_overrides(
-    client: Client, addresses: Iterable[str], state: str, reason: str, duration: str | None, *, alert: bool = False
-) -> ApplyResult:
-    """Writes the overrides of these addresses in one revision. Raises NotFound if an address does not exist."""
-    for name in addresses:
-        _override_document(name, state, reason, duration, time.time())  # raises if an option is invalid
-        require_address(client, name)
-    now = client.node_time()  # the client knows the node's time from the responses to the requests above
-    overrides = (_override_document(name, state, reason, duration, now) for name in addresses)
-    return client.apply([override.model_copy(update={"alert": alert}) for override in overrides], why=reason)
 
 
 def drain(
     session: Session,
     addresses: Addresses = None,
     *,
-    reason: OverrideReason,
+    reason: OverrideReason = "",
     pools: Pools = None,
     duration: Duration = None,
+    at: At = None,
+    repeat: Repeats = None,
+    time_zone: TimeZone = None,
+    dry_run: DryRun = False,
     wait: Annotated[bool, typer.Option("--wait", help="Return when they have expired from all caches.")] = False,
-    at: Annotated[str | None, typer.Option("--at", help=f"Start later, with --for: {LATER_EXAMPLES}.")] = None,
     alert: Annotated[bool, typer.Option("--alert", help="Send alerts about them during the drain.")] = False,
 ) -> None:
-    """Take addresses out of the answers, and show when they have expired from all caches, so that work can begin.
+    """Take addresses out of the answers, now or later. Shows where their clients go, and when work can begin.
 
-    It causes no alert, unless access domains are left without a working server.
+    It needs a --reason, and causes no alert unless access domains are left without a working server.
+    `trunkline undrain` puts them back.
 
     A drained pool keeps its lines: with source_nearest, its clients get the pool on the line default.
     While it is disabled, they get the one on their next wider line. `trunkline explain` shows both.
 
     For example: trunkline drain server-mobile --reason 'new disks' --for 2h --wait
     """
+    if not (reason.strip() or dry_run):
+        raise typer.BadParameter("a reason is required, so that others know when it may end: add --reason '…'")
+    if at is not None and (wait or duration is None):
+        raise typer.BadParameter("--at needs --for, and cannot wait: write --at 02:00 --for 2h")
+    if at is None and (repeat or time_zone):
+        raise typer.BadParameter("--repeat and --time-zone need a start: add --at 02:00 --for 2h")
+    seconds = read_duration(duration) if duration is not None else 0
     names = chosen_addresses(session.client, addresses, pools)
+    for name in names:
+        require_address(session.client, name)
+    schedule = None
     if at is not None:
-        if wait or duration is None:
-            raise typer.BadParameter("--at needs --for, and cannot wait: write --at 02:00 --for 2h")
-        _plan_maintenance(session, names, reason, at, duration, alert)
+        fields = {"name": names[0], "reason": reason.strip() or "dry run", "alert": alert}
+        schedule = read_schedule(fields, at, seconds, repeat, time_zone)
+    if dry_run:
+        _print_dry_run(session, names, schedule)
+        return
+    _print_preview(session, names, schedule)
+    if schedule:
+        _plan_maintenance(session, names, schedule)
         return
     earlier_overrides = _overrides(session.client, names)
     result = put_overrides(session.client, names, "drain", reason, duration, alert=alert)
     for change in result.documents:
         if change.key in earlier_overrides:
             print_error(_replacement_notice(change.key, earlier_overrides[change.key]))
+    _print_drains(session, names, wait=wait, is_single_address=len(names) == 1 and not pools)
+
+
+def _print_dry_run(session: Session, names: Sequence[str], schedule: Maintenance | None) -> None:
+    preview = preview_drain(session.client, names, schedule)
+    times = f" {describe_schedule(schedule)}" if schedule else ""
+    summary = f"dry run: {title_of(names)} would be drained{times}; nothing was changed"
+    session.print(preview.plan, [*_render_preview(preview, schedule), summary])
+
+
+def _print_preview(session: Session, names: Sequence[str], schedule: Maintenance | None) -> None:
+    """Prints what the drain changes; with --json only its warnings. A drain does not depend on its preview."""
+    try:
+        preview = preview_drain(session.client, names, schedule)
+    except NotReady as error:
+        print_error(f"no preview: {error}")
+        return
+    if not session.as_json:
+        session.print(None, _render_preview(preview, schedule))
+        return
+    overloads = [load.warning for load in preview.plan.traffic.addresses if load.warning]
+    for warning in (*preview.plan.warnings, *overloads):
+        print_error(f"warning: {warning}")
+
+
+def _render_preview(preview: DrainPreview, schedule: Maintenance | None) -> Output:
+    if preview.overlapping:
+        yield Text(f"also drained at that time: {first_names(preview.overlapping, limit=10)}", "yellow")
+    if schedule:
+        yield "with the present health and traffic:"
+    yield from render_moves(preview.plan)
+
+
+def _print_drains(session: Session, names: Sequence[str], *, wait: bool, is_single_address: bool) -> None:
+    """Prints when the addresses expire from caches, and how to put them back. With `wait`, waits for that first."""
+    way_back = f"to end the drain: trunkline undrain {shell_arguments(*names)}"
     drains = _drains(session.client, names)
     clock_offset = session.client.node_time() - time.time()
+    if wait:
+        print_error(way_back)  # the wait may fail, or be interrupted
     while wait:
         remaining = _drained_at(drains) - time.time() - clock_offset
         if remaining <= 0:
             break
-        print_error(f"{_title(names)}: expires from caches in {math.ceil(remaining)} s")
+        print_error(f"{title_of(names)}: expires from caches in {math.ceil(remaining)} s")
         time.sleep(min(remaining, COUNTDOWN_INTERVAL))
         drains = _drains(session.client, names)
     bodies = [{"address": name, **session.client.json_of(override)} for name, override in drains.items()]
-    is_single_address = bool(addresses) and len(names) == 1 and not pools
-    body = bodies[0] if is_single_address else bodies
-    session.print(body, _render(drains, time.time() + clock_offset))
+    lines = [*_render_caches(drains, time.time() + clock_offset)]
+    if expires := drains[names[0]].expires:
+        lines.append(f"the drain ends at {format_time(expires)}")
+    session.print(bodies[0] if is_single_address else bodies, [*lines, way_back])
 
 
 def _replacement_notice(name: str, earlier: OverrideStatus) -> str:
@@ -107,41 +150,28 @@ def _replacement_notice(name: str, earlier: OverrideStatus) -> str:
     return f"this replaces the {noun} of {name} by {author}, which {end}: {earlier.reason}"
 
 
-def _plan_maintenance(
-    session: Session, names: Sequence[str], reason: str, start: str, duration: str, alert: bool
-) -> None:
-    """Schedules a drain. `start` and `duration` are as the user typed them."""
-    starts = round(read_later_time(start, time.time()))
-    ends = starts + read_duration(duration)
-    fields = {"reason": reason, "starts": starts, "ends": ends, "alert": alert}
-    maintenances = []
-    for name in names:
-        require_address(session.client, name)
-        maintenances.append(read_document(Maintenance, {"name": name, **fields}, lambda path: Maintenance.kind))
-    result = session.client.apply(maintenances, why=reason)
-    lines = [Text(f"{_title(names)} will be drained from {format_time(starts)} until {format_time(ends)}")]
+def _plan_maintenance(session: Session, names: Sequence[str], schedule: Maintenance) -> None:
+    """Plans the same maintenance for all these addresses, in one revision."""
+    maintenances = [schedule.model_copy(update={"name": name}) for name in names]
+    result = session.client.apply(maintenances, why=schedule.reason)
+    lines: list[Text | str] = [f"{title_of(names)} will be drained {describe_schedule(schedule)}"]
     for change in result.documents:
         if change.what == "changed":
             lines.append(Text(f"this replaces the maintenance that was planned for {change.key}", "yellow"))
-    lines.append(Text(f"to cancel: trunkline delete maintenance {shell_arguments(names[0])}", "dim"))
+    # Without --planned, undrain would end a present override, and leave the maintenance.
+    undrain = "trunkline undrain --planned" if _overrides(session.client, names) else "trunkline undrain"
+    arguments = shell_arguments(*names)
+    if schedule.repeat:
+        lines.append(f"to skip or end one occurrence: {undrain} {arguments}")
+        lines.append(f"to end the series: trunkline undrain --series {arguments}")
+    else:
+        lines.append(f"to cancel or end it: {undrain} {arguments}")
     session.print(result, lines)
 
 
-def _override_document(address: str, state: str, reason: str, duration: str | None, now: float) -> Override:
-    """An override of an address, starting at `now`. Raises a usage error or DocumentError if an option is invalid."""
-    if not reason.strip():
-        command = f"trunkline override --reason '…' {shell_arguments(address, state)}"
-        raise typer.BadParameter(f"a reason is required: {command}")
-    expires = None if duration is None else now + read_duration(duration)
-    fields = {"name": address, "state": state, "reason": reason, "expires": expires}
-    return read_document(Override, fields, lambda path: f"{Override.kind} {address}")
-
-
 def _overrides(client: Client, names: Sequence[str]) -> Mapping[str, OverrideStatus]:
-    """The overrides of these addresses, by the address's name. The result may include other addresses too."""
-    filters = {"contains": names[0]} if len(names) == 1 else {}
-    rows = client.statuses(AddressStatus, **filters)
-    return {row.name: row.override for row in rows if row.override}
+    """The overrides of these addresses, by the address's name."""
+    return {name: status.override for name, status in statuses_of(client, names).items() if status.override}
 
 
 def _drains(client: Client, names: Sequence[str]) -> Mapping[str, OverrideStatus]:
@@ -167,14 +197,10 @@ def _drained_at(drains: Mapping[str, OverrideStatus]) -> float:
     return max(override.drained_at or 0.0 for override in drains.values())
 
 
-def _title(names: Sequence[str]) -> str:
-    return names[0] if len(names) == 1 else f"{len(names)} addresses"
-
-
-def _render(drains: Mapping[str, OverrideStatus], now: float) -> Output:
+def _render_caches(drains: Mapping[str, OverrideStatus], now: float) -> Output:
     for name, override in drains.items():
         if override.drained_at is None:
-            domains = ", ".join(override.still_answered)
+            domains = first_names(override.still_answered, limit=3)
             yield Text(
                 f"{name} is being drained, but still answered for {domains}: nothing else is available", "yellow"
             )
@@ -189,34 +215,4 @@ def _render(drains: Mapping[str, OverrideStatus], now: float) -> Output:
         cache_state = f"{expire_phrase} from caches in {math.ceil(drained_at - now)} s, at {format_time(drained_at)}"
     else:
         cache_state = "caches have expired"
-    yield Text(f"{_title(names)} {verb} no longer in any answer; {cache_state}")
-    if expires := drained[names[0]].expires:
-        yield Text(f"the drain ends at {format_time(expires)}", "dim")
-    else:
-        yield Text(f"to end the drain: trunkline override {shell_arguments(*names)} clear", "dim")
-
-
-def chosen_addresses(client: Client, names: Iterable[str] | None, pools: Iterable[str] | None) -> list[str]:
-    """The names of these addresses and of the addresses in these pools, without duplicates.
-
-    Raises NotFound for an unknown pool, or a usage error if the result would be empty.
-    """
-    addresses = [full_key(client, "address", name) for name in names or ()]
-    for pool in pools or ():
-        members = client.get("pool", pool).body.get("addresses", ())
-        addresses += [member["address"] for member in members]
-    if not addresses:
-        raise typer.BadParameter("name an address, or a pool with addresses: --pool NAME")
-    return list(dict.fromkeys(addresses))
-
-
-def require_address(client: Client, name: str) -> None:
-    """Raises NotFound if there is no such address."""
-    try:
-        client.get("address", name)
-    except NotFound:
-        with suppress(NotFound):
-            client.get("pool", name)
-            remedy = f"write --pool {shell_word(name)} for all of its addresses"
-            raise typer.BadParameter(f"{name} is a pool: {remedy}") from None
-        raise
+    yield Text(f"{title_of(names)} {verb} no longer in any answer; {cache_state}")

@@ -12,7 +12,7 @@ import typer
 from rich.console import RenderableType
 from rich.text import Text
 
-from trunkline.cli.drain import Address, put_overrides
+from trunkline.cli.addresses import Address, put_overrides
 from trunkline.cli.errors import TEST_FAILED, print_error
 from trunkline.cli.kinds import full_key
 from trunkline.cli.options import DURATION_EXAMPLES, read_duration
@@ -247,7 +247,7 @@ def refusal(server: str, situation: Situation, minimum: int) -> str | None:
     `minimum` is the number of other available addresses that each access domain must keep.
     """
     if situation.override:
-        return f"{server} has an override already: trunkline override {shell_arguments(server)} clear"
+        return f"{server} has an override already: trunkline undrain {shell_arguments(server)}"
     if server not in situation.available:
         return f"{server} is not available now"
     if not any(situation.endpoint in answer for answer in situation.answers.values()):

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 import time
-from datetime import datetime, timedelta
+from datetime import datetime, timedelta, tzinfo
 from pathlib import Path
 from typing import Annotated
 
@@ -42,9 +42,11 @@ Origin = Annotated[
 
 SECONDS_PER_UNIT = {"s": 1, "m": 60, "h": 3600, "d": 86_400}
 
+WEEKDAYS = ("monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday")
+
 DURATION_EXAMPLES = "90d, 12h, 30m or 45s"
 TIME_EXAMPLES = "10:05, 5m ago, or 2025-03-31T10:05"
-LATER_EXAMPLES = "02:00, 3h, or 2030-03-31T02:00"
+LATER_EXAMPLES = "02:00, 'sun 02:00', 3h, or 2030-03-31T02:00"
 
 Since = Annotated[str | None, typer.Option("--since", help=f"Only from this time on: {TIME_EXAMPLES}.")]
 Until = Annotated[str | None, typer.Option("--until", help=f"Only up to this time: {TIME_EXAMPLES}.")]
@@ -75,20 +77,25 @@ def read_time(text: str, now: float) -> float:
         raise typer.BadParameter(f"{text!r} is not a time: write {TIME_EXAMPLES}") from None
 
 
-def read_later_time(text: str, now: float) -> float:
-    """Reads a time in the future: a time of day, a duration from now, or ISO 8601. Returns seconds since the epoch.
+def read_later_time(text: str, now: float, zone: tzinfo | None = None) -> float:
+    """Reads a time in the future: a time of day, perhaps after a day of the week; a duration from now; or ISO 8601.
+    Returns seconds since the epoch.
 
-    Raises a usage error for any other text, and for a time that has passed.
+    A time without a time zone is in `zone`, by default in local time. Raises a usage error for any other text, and for
+    a time that has passed.
     """
     text = text.strip()
     try:
         if re.fullmatch(r"\d{1,9}[smhd]", text):
             moment = datetime.fromtimestamp(now + read_duration(text))
-        elif re.fullmatch(r"\d{1,2}:\d{2}(:\d{2})?", text):
-            last_occurrence = _time_of_day(text, datetime.fromtimestamp(now))
+        elif match := re.fullmatch(r"(?:(?P<day>[A-Za-z]{3,9}) +)?(?P<time>\d{1,2}:\d{2}(:\d{2})?)", text):
+            last_occurrence = _time_of_day(match["time"], datetime.fromtimestamp(now, zone))
             moment = last_occurrence + timedelta(days=1)
+            if match["day"]:
+                moment += timedelta(days=(_weekday(match["day"]) - moment.weekday()) % 7)
         else:
             moment = datetime.fromisoformat(text)
+            moment = moment.replace(tzinfo=moment.tzinfo or zone)
         if moment.timestamp() > now:
             return moment.timestamp()
     except (ValueError, OverflowError):
@@ -105,6 +112,12 @@ def read_period(since: str | None, until: str | None) -> dict[str, float | None]
     """The values of --since and --until, by the names of the API's parameters."""
     now = time.time()
     return {"since": read_optional_time(since, now), "until": read_optional_time(until, now)}
+
+
+def _weekday(text: str) -> int:
+    """The number of a day of the week, such as 6 for "sun" or "Sunday". Raises ValueError for any other text."""
+    (number,) = [number for number, name in enumerate(WEEKDAYS) if name.startswith(text.lower())]
+    return number
 
 
 def _time_of_day(text: str, now: datetime) -> datetime:

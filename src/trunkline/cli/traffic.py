@@ -14,7 +14,8 @@ MIN_QUERIES = 30
 def render_loads(loads: Loads) -> Output:
     """A table of query rates, notes on what they cover, and warnings. Yields nothing if there are few queries."""
     shown_loads = [("address", load) for load in loads.addresses[:MAX_ROWS]]
-    shown_loads += [("pool", load) for load in loads.pools[:MAX_ROWS]]
+    pools = loads.distinct_pools
+    shown_loads += [("pool", load) for load in pools[:MAX_ROWS]]
     if not any(_is_worth_showing(load, loads.seconds) for _, load in shown_loads):
         return
     has_capacity = any(load.capacity for _, load in shown_loads)
@@ -26,7 +27,7 @@ def render_loads(loads: Loads) -> Output:
         rows.add_row(*cells)
     yield ""
     yield rows
-    yield from more(len(loads.addresses) + len(loads.pools) - len(shown_loads))
+    yield from more(len(loads.addresses) + len(pools) - len(shown_loads))
     yield Text("  " + "; ".join(map(str, loads.notes)), "dim")
     for _, load in shown_loads:
         if load.warning:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterable
+from collections.abc import Hashable, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Generic, TypeVar
 
@@ -62,13 +62,18 @@ def group_answers(rows: Iterable[R], most: int | None = None) -> GroupedAnswers[
     return GroupedAnswers(_frozen(groups))
 
 
-def answer_text(row: AnswerChange, *, after: bool) -> str:
-    """The answer before or after the change, as text. The TTL is added if it changes. Empty if there is no answer."""
+def answer_text(row: AnswerChange, *, after: bool, servers: Mapping[str, str] | None = None) -> str:
+    """The answer before or after the change, as text. The TTL is added if it changes. Empty if there is no answer.
+
+    `servers` has the names of servers by their records, as in a plan.
+    """
     answer = row.after if after else row.before
     ttl = row.ttl_after if after else row.ttl_before
     ttl_changes = None not in (row.ttl_before, row.ttl_after) and row.ttl_before != row.ttl_after
     note = f" (TTL {ttl} s)" if answer and ttl_changes else ""
-    return ", ".join(answer) + note
+    names = servers or {}
+    records = [f"{names[record]} ({record})" if record in names else record for record in answer]
+    return ", ".join(records) + note
 
 
 def _frozen(groups: Iterable[tuple[R, list[str]]]) -> tuple[AnswerGroup[R], ...]:

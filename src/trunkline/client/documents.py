@@ -113,6 +113,19 @@ class DocumentClient(HttpConnection):
         """What the deletion of a document would change, without a write. Raises the errors of `delete`."""
         return self.read(Plan, "GET", "/v1/deletion", {"kind": kind, "key": key})
 
+    def undrain(
+        self, addresses: Sequence[str], *, planned: bool = False, series: bool = False, why: str = ""
+    ) -> ApplyResult:
+        """Atomically ends the overrides of these addresses. If none has one, or with `planned`, it cancels their next
+        planned maintenance, and with `series` all its occurrences. Raises NotFound if there is nothing to end."""
+        body = {"addresses": [*addresses], "planned": planned, "series": series}
+        return self.write(ApplyResult, "POST", "/v1/undrain", {"why": why}, json=body)
+
+    def plan_undrain(self, addresses: Sequence[str], *, planned: bool = False, series: bool = False) -> Plan:
+        """What `undrain` would change, without a write."""
+        body = {"addresses": [*addresses], "planned": planned, "series": series}
+        return self.read(Plan, "POST", "/v1/plan/undrain", json=body)
+
     def rename(
         self, kind: str, key: str, new: str, *, why: str = "", expected: int | None = None, store: int | None = None
     ) -> ApplyResult:

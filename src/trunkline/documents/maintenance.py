@@ -6,13 +6,14 @@ from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 from itertools import count
 from typing import Annotated, ClassVar, Literal, NamedTuple, Self
-from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
+from zoneinfo import ZoneInfo
 
 from pydantic import AwareDatetime, Field, StringConstraints, model_validator
 
 from trunkline.documents.document import Document
 from trunkline.documents.pool import Override
 from trunkline.documents.reading.text_length import REASON, SHORT_TEXT
+from trunkline.documents.time_zones import find_time_zone
 from trunkline.reasons.reason import Reason
 
 Repeat = Literal["daily", "weekly"]
@@ -85,10 +86,7 @@ class Maintenance(Document):
     @property
     def zone(self) -> ZoneInfo | None:
         """The time zone; None if it is not set, or unknown on this machine."""
-        try:
-            return ZoneInfo(self.time_zone)
-        except (ValueError, OSError, ZoneInfoNotFoundError):
-            return None
+        return find_time_zone(self.time_zone)
 
     @property
     def upcoming(self) -> Occurrence:

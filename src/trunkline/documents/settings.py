@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import re
 from typing import Annotated, ClassVar, Literal, Self
-from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
+from zoneinfo import ZoneInfo
 
 from pydantic import AfterValidator, Field, StringConstraints, model_validator
 
 from trunkline.documents.contact_group import DOMAIN_EVENTS, Event, Groups
 from trunkline.documents.document import PRINTABLE, Document, Name, Part
 from trunkline.documents.line import normalize_prefixes
+from trunkline.documents.time_zones import find_time_zone
 from trunkline.reasons.reason import Reason
 
 MAX_EXEMPT = 1000
@@ -189,10 +190,7 @@ class AlertSettings(Part):
     def zone(self) -> ZoneInfo | None:
         """The time zone; None if it is not set, or unknown on this machine. An unknown time zone is not an error,
         because stored settings must be readable on every node."""
-        try:
-            return ZoneInfo(self.time_zone)
-        except (ValueError, OSError, ZoneInfoNotFoundError):
-            return None
+        return find_time_zone(self.time_zone)
 
 
 class Settings(Document):

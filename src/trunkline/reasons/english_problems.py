@@ -148,7 +148,7 @@ PROBLEMS: Mapping[str, str] = {
     "not_a_policy": "{given} is not a policy: the policies are {names:, }[; did you mean {close}?]",
     # References between documents
     "document_missing": "there is no {noun} {name} | declare the {noun} first, or in the same apply[; {alternative}]",
-    "or_clear_override": "or clear the override: `trunkline override {name} clear`",
+    "or_clear_override": "or clear the override: `trunkline undrain {name}`",
     "listed_twice": "{noun} {name}[ at port {port}] is listed twice | keep one",
     "monitor_without_port": "{monitor} is a {protocol} monitor and has no port | leave the port out",
     "port_missing": "{monitor} has no port, and {protocol} has no default port | set the port in this field or in the "

@@ -91,6 +91,8 @@ class Plan:
     `answers` has the changed answers of access domains, and `zones` has the changes of all other answers. `traffic` has
     the addresses and pools that get more or fewer queries.
 
+    `servers` has the name of the address for each record in `answers`, unless its name is the record itself.
+
     `answers_when_up` has the answers that would change later, if servers that are down pass their changed checks.
 
     `warnings` report valid but unusual settings in the changed objects. `warning_reasons` has these warnings as data.
@@ -103,6 +105,7 @@ class Plan:
     answers_when_up: tuple[AnswerChange, ...] = ()
     zones: tuple[ZoneChange, ...] = ()
     traffic: Loads = field(default_factory=Loads)
+    servers: Mapping[str, str] = field(default_factory=dict)
     warning_reasons: tuple[Reason, ...] = field(default=(), init=False)
 
     def __post_init__(self) -> None:

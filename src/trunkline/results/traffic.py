@@ -9,6 +9,9 @@ from trunkline.reasons.reason import Reason
 NEARLY_FULL = 0.8
 """An address gets a warning when its queries reach this share of its capacity."""
 
+ROUNDING_ERROR = 0.0025
+"""Queries per second by which two changes of rounded rates can differ although they are the same."""
+
 
 @dataclass(frozen=True)
 class Load:
@@ -59,6 +62,16 @@ class Loads:
     estimated: float = 0.0
     left_out: float = 0.0
     sticky: float = 0.0
+
+    @property
+    def distinct_pools(self) -> tuple[Load, ...]:
+        """The pools, without those whose gain or loss is that of a single address: their rows would repeat its row."""
+        gains = [load.rate - load.now for load in self.addresses if load.then is not None]
+
+        def repeats_address(pool: Load) -> bool:
+            return any(abs(pool.rate - pool.now - gain) <= ROUNDING_ERROR for gain in gains)
+
+        return tuple(pool for pool in self.pools if not repeats_address(pool))
 
     @property
     def notes(self) -> tuple[Reason, ...]:

@@ -127,7 +127,7 @@ PROBLEMS = {
     "not_a_policy": "{given} 不是策略，可用的有：{names:、}[；是否想写 {close}？]",
     # How documents fit together
     "document_missing": "没有{noun} {name} | 请先声明该{noun}，或在同一次应用中声明[；{alternative}]",
-    "or_clear_override": "或解除强制状态：`trunkline override {name} clear`",
+    "or_clear_override": "或解除强制状态：`trunkline undrain {name}`",
     "listed_twice": "{noun} {name}[（端口 {port}）]出现了两次 | 请保留一个",
     "monitor_without_port": "{monitor} 是 {protocol} 监控，不使用端口 | 请删去端口",
     "port_missing": "{monitor} 没有指定端口，而 {protocol} 没有默认端口 | 请在此字段或监控中指定端口",

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import time
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
@@ -81,7 +82,22 @@ def _plan(node: Node, published: EngineState, prepared: PreparedChange) -> Plan:
         answers_when_up=forecast.changed_when_up,
         zones=zones,
         traffic=traffic,
+        servers=_server_names(forecast.changed_at_once, published.compiled, forecast.compiled),
     )
+
+
+def _server_names(changes: Sequence[AnswerChange], *sides: Compiled) -> dict[str, str]:
+    """The names of the addresses in the changed answers, by record. Addresses with the same record are all named."""
+    keys = {change.access_domain for change in changes}
+    names_by_record: dict[str, set[str]] = {}
+    for compiled in sides:
+        all_choices = (compiled.choices.get(key, {}) for key in keys)
+        distinct_choices = {id(choices): choices for choices in all_choices}  # equal access domains share theirs
+        pools = (pool for choices in distinct_choices.values() for choice in choices.values() for pool in choice.pools)
+        for address in {address for pool in pools for address in pool.addresses if address.name}:
+            for record in address.shown:
+                names_by_record.setdefault(record, set()).add(address.name)
+    return {record: "/".join(sorted(names)) for record, names in sorted(names_by_record.items()) if names != {record}}
 
 
 def _warn_of_fallbacks(before: Compiled, after: Compiled) -> list[Problem]:

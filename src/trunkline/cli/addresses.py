@@ -1,0 +1,108 @@
+"""What the commands that act on addresses share: their arguments and options, and writing and reading overrides."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
+from typing import Annotated
+
+import typer
+
+from trunkline.cli.kinds import full_key, names_of
+from trunkline.cli.node_client import NodeClient
+from trunkline.cli.options import DURATION_EXAMPLES, read_duration
+from trunkline.client import Client
+from trunkline.documents.pool import Override
+from trunkline.documents.reading.read import read_document
+from trunkline.errors import NotFound
+from trunkline.reasons.shell import shell_arguments, shell_word
+from trunkline.results.documents import ApplyResult
+from trunkline.results.status import AddressStatus
+
+Address = Annotated[str, typer.Argument(help="Name of the address.", autocompletion=names_of("address"))]
+Addresses = Annotated[
+    list[str] | None,
+    typer.Argument(metavar="ADDRESS…", help="Names of the addresses.", autocompletion=names_of("address")),
+]
+Pools = Annotated[
+    list[str] | None,
+    typer.Option("--pool", help="All addresses of this pool; can be repeated.", autocompletion=names_of("pool")),
+]
+OverrideReason = Annotated[str, typer.Option("--reason", help="Why; shown wherever the address is shown.")]
+Duration = Annotated[str | None, typer.Option("--for", help=f"End after {DURATION_EXAMPLES}; default: never.")]
+
+
+def put_overrides(
+    client: Client, addresses: Iterable[str], state: str, reason: str, duration: str | None, *, alert: bool = False
+) -> ApplyResult:
+    """Writes the overrides of these addresses in one revision. Raises NotFound if an address does not exist."""
+    for name in addresses:
+        _override_document(name, state, reason, duration, time.time())  # raises if an option is invalid
+        require_address(client, name)
+    now = client.node_time()  # the client knows the node's time from the responses to the requests above
+    overrides = (_override_document(name, state, reason, duration, now) for name in addresses)
+    return client.apply([override.model_copy(update={"alert": alert}) for override in overrides], why=reason)
+
+
+def _override_document(address: str, state: str, reason: str, duration: str | None, now: float) -> Override:
+    """An override of an address, starting at `now`. Raises a usage error or DocumentError if an option is invalid."""
+    if not reason.strip():
+        command = f"trunkline override --reason '…' {shell_arguments(address, state)}"
+        raise typer.BadParameter(f"a reason is required: {command}")
+    expires = None if duration is None else now + read_duration(duration)
+    fields = {"name": address, "state": state, "reason": reason, "expires": expires}
+    return read_document(Override, fields, lambda path: f"{Override.kind} {address}")
+
+
+def delete_each(client: NodeClient, kind: str, names: Sequence[str], reason: str) -> ApplyResult:
+    """Deletes the overrides or silences of these addresses. Raises NotFound if none of them has one."""
+    results: list[ApplyResult] = []
+    for number, name in enumerate(names, 1):
+        try:
+            results.append(client.delete(kind, name, why=reason))
+        except NotFound:
+            is_last = number == len(names)
+            if is_last and not results:
+                raise
+    documents = tuple(document for result in results for document in result.documents)
+    published = all(result.published for result in results)
+    return client.replace(results[-1], documents=documents, published=published)
+
+
+def statuses_of(client: Client, names: Sequence[str]) -> Mapping[str, AddressStatus]:
+    """The status of these addresses, by name."""
+    filters = {"contains": names[0]} if len(names) == 1 else {}
+    wanted_names = set(names)
+    return {row.name: row for row in client.statuses(AddressStatus, **filters) if row.name in wanted_names}
+
+
+def title_of(names: Sequence[str]) -> str:
+    """The name of a single address, or the number of addresses."""
+    return names[0] if len(names) == 1 else f"{len(names)} addresses"
+
+
+def chosen_addresses(client: Client, names: Iterable[str] | None, pools: Iterable[str] | None) -> list[str]:
+    """The names of these addresses and of the addresses in these pools, without duplicates.
+
+    Raises NotFound for an unknown pool, or a usage error if the result would be empty.
+    """
+    addresses = [full_key(client, "address", name) for name in names or ()]
+    for pool in pools or ():
+        members = client.get("pool", pool).body.get("addresses", ())
+        addresses += [member["address"] for member in members]
+    if not addresses:
+        raise typer.BadParameter("name an address, or a pool with addresses: --pool NAME")
+    return list(dict.fromkeys(addresses))
+
+
+def require_address(client: Client, name: str) -> None:
+    """Raises NotFound if there is no such address."""
+    try:
+        client.get("address", name)
+    except NotFound:
+        with suppress(NotFound):
+            client.get("pool", name)
+            remedy = f"write --pool {shell_word(name)} for all of its addresses"
+            raise typer.BadParameter(f"{name} is a pool: {remedy}") from None
+        raise

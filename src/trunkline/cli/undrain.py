@@ -1,0 +1,87 @@
+"""The command undrain: puts addresses back, or cancels their planned maintenance."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Annotated
+
+import typer
+from rich.text import Text
+
+from trunkline.cli.addresses import Addresses, Pools, chosen_addresses, require_address, statuses_of
+from trunkline.cli.changes import effect_of, print_change, render_moves
+from trunkline.cli.options import AllNodes, DryRun, Reason
+from trunkline.cli.output import Output
+from trunkline.cli.schedule import describe_schedule
+from trunkline.cli.session import Session
+from trunkline.client import Client
+from trunkline.client.drains import planned_maintenance
+from trunkline.documents.maintenance import Maintenance
+from trunkline.documents.pool import Override
+from trunkline.results.documents import ApplyResult, ChangeKind, DocumentChange, Plan
+
+
+def undrain(
+    session: Session,
+    addresses: Addresses = None,
+    *,
+    pools: Pools = None,
+    planned: Annotated[
+        bool, typer.Option("--planned", help="Only cancel planned maintenance; a present drain continues.")
+    ] = False,
+    series: Annotated[bool, typer.Option("--series", help="End repeated maintenance with all occurrences.")] = False,
+    dry_run: DryRun = False,
+    reason: Reason = "",
+    wait: AllNodes = False,
+) -> None:
+    """Put addresses back: end their drain or forced state, so that health checks decide again.
+
+    If none of them is drained or forced, it cancels their next planned maintenance.
+
+    For example: trunkline undrain server-mobile
+    """
+    client = session.client
+    names = chosen_addresses(client, addresses, pools)
+    for name in names:
+        require_address(client, name)
+    plan = client.plan_undrain(names, planned=planned, series=series)
+    if dry_run:
+        lines = [f"would end: {_subject(change)}" for change in plan.documents]
+        session.print(plan, [*_render_preview(plan), *lines, "dry run: nothing was changed"])
+        return
+
+    def render(result: ApplyResult) -> Output:
+        yield from _render_preview(plan)
+        yield from (f"ended: {_subject(change)}" for change in result.documents)
+        yield from (Text(f"warning: {warning}", "yellow") for warning in result.warnings)
+        yield f"revision {result.revision}: {effect_of(result)}"
+        yield from _render_remaining(client, names, is_in_effect=result.published)
+
+    print_change(session, client.undrain(names, planned=planned, series=series, why=reason), wait, render)
+
+
+def _render_preview(plan: Plan) -> Output:
+    if any(change.kind == Override.kind for change in plan.documents):
+        yield from render_moves(plan)
+
+
+def _subject(change: DocumentChange) -> str:
+    if change.kind == Override.kind:
+        return f"the drain or forced state of {change.key}"
+    if change.what == ChangeKind.DELETED:
+        return f"the planned maintenance of {change.key}"
+    return f"the next occurrence of the maintenance of {change.key}"
+
+
+def _render_remaining(client: Client, names: Sequence[str], *, is_in_effect: bool) -> Output:
+    """What still keeps these addresses out of the answers, now or later."""
+    statuses = statuses_of(client, names) if is_in_effect else {}
+    for name, status in statuses.items():
+        if not status.available:
+            yield Text(f"{name} is still not available: {status.because}", "yellow")
+    for name, maintenance in _planned_for(client, names).items():
+        yield f"{name} will be drained {describe_schedule(maintenance)}"
+
+
+def _planned_for(client: Client, names: Sequence[str]) -> Mapping[str, Maintenance]:
+    return {planned.name: planned for planned in planned_maintenance(client) if planned.name in names}

@@ -1,0 +1,49 @@
+"""The preview of planned maintenance, which the command line and the console share."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from itertools import islice
+from typing import NamedTuple
+
+from trunkline.client.documents import DocumentClient
+from trunkline.documents.maintenance import Maintenance, Occurrence
+from trunkline.documents.pool import Override
+from trunkline.results.documents import Plan
+
+COMPARED_OCCURRENCES = 370
+"""How many occurrences of a series are searched for other maintenance at the same time: a year of daily ones."""
+
+
+class DrainPreview(NamedTuple):
+    """What a drain would change with the present health and traffic."""
+
+    plan: Plan
+    overlapping: tuple[str, ...] = ()
+    """Other addresses that count as drained in the plan, because their maintenance is at the same time."""
+
+
+def preview_drain(client: DocumentClient, names: Collection[str], schedule: Maintenance | None = None) -> DrainPreview:
+    """The preview of a drain of these addresses: now, or at the times of `schedule`."""
+    overlapping: list[str] = []
+    if schedule:
+        occurrences = list(islice(schedule.occurrences(client.node_time()), COMPARED_OCCURRENCES))
+        others = [planned for planned in planned_maintenance(client) if planned.name not in names]
+        overlapping = [planned.name for planned in others if _overlaps(planned, occurrences)]
+    drains = [Override(name=name, state="drain", reason="…") for name in (*names, *overlapping)]
+    return DrainPreview(client.plan(drains), tuple(overlapping))
+
+
+def planned_maintenance(client: DocumentClient) -> list[Maintenance]:
+    """All planned maintenance. Fields that only a newer node knows are ignored."""
+    return [Maintenance.model_validate(body, extra="ignore") for body in client.list(Maintenance.kind).body]
+
+
+def _overlaps(planned: Maintenance, occurrences: Sequence[Occurrence]) -> bool:
+    for occurrence in occurrences:
+        nearest = next(planned.occurrences(occurrence.starts), None)
+        if nearest is None:
+            return False
+        if nearest.starts < occurrence.ends:
+            return True
+    return False

@@ -1,0 +1,62 @@
+"""Puts addresses back: ends their drains and forced states, or cancels their planned maintenance."""
+
+from __future__ import annotations
+
+from trunkline.control.documents.apply import require_document
+from trunkline.control.documents.change import Change, Draft
+from trunkline.control.roles import name_documents
+from trunkline.documents.config import Config, Key
+from trunkline.documents.maintenance import Maintenance
+from trunkline.documents.pool import Address, Override
+from trunkline.documents.undrain import Undrain
+from trunkline.errors import NotFound
+from trunkline.reasons.reason import Reason
+
+
+def undrain(request: Undrain, config: Config) -> Change:
+    """The change for the request. It is refused with NotFound if an address is unknown, or if there is nothing to end.
+
+    Whether it ends overrides or cancels maintenance is decided once, from `config`. Otherwise a request that loses a
+    race to end a drain would go on to cancel the next maintenance.
+    """
+    names = list(dict.fromkeys(request.addresses))
+    ends_overrides = not (request.planned or request.series) and any(name in config.overrides for name in names)
+
+    def derive(present: Config) -> Draft:
+        for name in names:
+            require_document(present, (Address.kind, name))
+        if ends_overrides:
+            draft = Draft(deleted=[(Override.kind, name) for name in names if name in present.overrides])
+        else:
+            draft = _cancel_maintenance(names, request, present)
+        if not (draft.written or draft.deleted):
+            raise NotFound(_nothing_to_end(names, request, present))
+        return draft
+
+    return Change(derive, overwrites=ends_overrides, is_urgent=ends_overrides)
+
+
+def _cancel_maintenance(names: list[str], request: Undrain, present: Config) -> Draft:
+    shortened_series = []
+    deleted: list[Key] = []
+    for name in names:
+        maintenance = present.maintenance.get(name)
+        if maintenance is None:
+            continue
+        if not request.series and (rest := maintenance.after(maintenance.upcoming.starts)):
+            shortened_series.append(rest)
+            continue
+        deleted.append((Maintenance.kind, name))
+        override = present.overrides.get(name)
+        if override and not request.planned and maintenance.has_started(override):
+            deleted.append((Override.kind, name))
+    return Draft(carried_over=shortened_series, deleted=deleted)
+
+
+def _nothing_to_end(names: list[str], request: Undrain, present: Config) -> Reason:
+    addresses = name_documents([(Address.kind, name) for name in names])
+    if request.planned or request.series:
+        return Reason("nothing_planned", documents=addresses)
+    reason = Reason("nothing_to_undrain", documents=addresses)
+    disabled = [name for name in names if not present.addresses[name].enabled]
+    return reason.with_remedy(Reason("enable_address", name=disabled[0])) if disabled else reason
