@@ -10,9 +10,11 @@ import pytest
 import typer
 
 from tests.cli.conftest import Run
+from tests.support.given import override
 from trunkline.cli.errors import TEST_FAILED
 from trunkline.client import Client
 from trunkline.documents.contact_group import ContactGroup
+from trunkline.documents.silence import Silence
 
 NOBODY = ContactGroup.model_validate({"name": "nobody", "channels": [{"url": "json://127.0.0.1:1/"}]})
 """Nothing listens at its URL."""
@@ -33,9 +35,9 @@ TYPED = [
     "override server-mobile down --reason spring-cleaning",
     "drain server-mobile --reason new-disks --for 2h",
     "drain server-mobile --dry-run",
-    "undrain server-mobile",
     "silence server-mobile --reason known --for 2h",
-    "unsilence server-mobile",
+    "unsilence server-unicom",
+    "undrain server-unicom",
     "brake",
     "cookies",
     "cookies rotate --reason spring-cleaning",
@@ -106,6 +108,8 @@ def run_json(run: Run, tutorial: None) -> Any:
 @pytest.mark.parametrize("typed", [typed for typed in TYPED if not typed.startswith(("token", "log", "lines"))])
 def test_a_command_prints_json(run_json: Any, gtm: Client, typed: str) -> None:
     gtm.put(NOBODY)
+    if typed.startswith(("undrain", "unsilence")):
+        gtm.apply([override("server-unicom", "drain"), Silence(name="server-unicom", reason="known", expires=4e9)])
     assert run_json(typed.replace("LAST", str(gtm.documents().revision)))
 
 

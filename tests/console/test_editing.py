@@ -208,11 +208,11 @@ def test_an_override_leaves_the_draft_unapplied(open_page: Open, client: Client)
     page = open_page(CANVAS)
     pools = shares_of(client)
     choose(page, "Pools", "Mobile").get_by_role("button", name="Move down").click()
-    choose(page, "Addresses", "server-unicom").get_by_role("button", name="Force down").click()
-    dialog = page.get_by_role("dialog", name="Force server-unicom down")
+    choose(page, "Addresses", "server-unicom").get_by_role("button", name="Force up").click()
+    dialog = page.get_by_role("dialog", name="Force server-unicom up")
     dialog.get_by_label("Reason").fill("wrong pages")
-    dialog.get_by_role("button", name="Force down").click()
-    expect(card(page, "Addresses", "server-unicom")).to_contain_text("Forced down")
+    dialog.get_by_role("button", name="Force up").click()
+    expect(card(page, "Addresses", "server-unicom")).to_contain_text("Forced up")
     expect(page.get_by_role("region", name="Draft")).to_contain_text("not applied yet: Access domain")
     assert shares_of(client) == pools
 
@@ -224,7 +224,7 @@ def test_a_button_keeps_its_position_while_others_change_the_document(open_page:
     expect(details(page).get_by_role("button", name="Enable")).to_be_visible()
     assert button.evaluate("button => button.isConnected")
     acts = details(page).locator(".row-actions").get_by_role("button")
-    expect(acts).to_contain_text(["Enable", "Drain", "Force down", "Force up", "Delete"])
+    expect(acts).to_contain_text(["Drain", "Enable", "Force up", "Delete"])
 
 
 def test_concurrent_overrides_of_an_address_conflict(open_page: Open, client: Client) -> None:

@@ -9,7 +9,6 @@ from zoneinfo import ZoneInfo
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
-from tests.console.accessibility import findings, findings_in_both_themes
 from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
 from tests.console.steps import EVERY_CHANGE
@@ -99,31 +98,6 @@ def test_a_server_that_fails_one_of_two_monitors_causes_an_alert(
     expect(entry(pages[1], "server-telecom 部分异常")).to_contain_text("用户仍会解析到该地址")
     console.go(pages[0], "/events?log=standings&sought=server-telecom")
     expect(entry(pages[0], "Degraded")).to_contain_text("shop: refused")
-
-
-def test_maintenance_is_planned_in_local_time_and_cancelled(open_page: Open, console: TutorialConsole) -> None:
-    page = open_page("/events", role="operator", timezone_id=SHANGHAI.key)
-    console.go(page, "/events")  # with the time zone, which the first page has sent
-    page.get_by_role("button", name="Plan maintenance").click()
-    form = page.get_by_role("dialog")
-    form.get_by_role("combobox", name="Address").click()
-    page.get_by_role("option", name="server-unicom").click()
-    form.get_by_label("From").fill("2999-03-01T02:00")
-    form.get_by_label("Reason").fill("new disks")
-    form.get_by_role("button", name="Save").click()
-    expect(form).to_contain_text("enter a date and a time")
-    assert findings(page, "[role=dialog]") == []
-    form.get_by_label("Until").fill("2999-03-01T04:00")
-    form.get_by_role("button", name="Save").click()
-    expect(page.locator(".planned")).to_contain_text("server-unicom · 2999-03-01 02:00 – 2999-03-01 04:00 · new disks")
-    expect(entry(page, "Maintenance server-unicom")).to_contain_text("starts: 2999-03-01 02:00:00")
-    expect(form).to_have_count(0)
-    assert findings_in_both_themes(page) == []
-    with console.tutorial.node.client() as client:
-        assert client.get("maintenance", "server-unicom").body["starts"] == "2999-03-01T02:00:00+08:00"
-        page.get_by_role("button", name="Cancel the maintenance of server-unicom").click()
-        expect(page.locator(".planned")).to_be_hidden()
-        assert client.list("maintenance").body == []
 
 
 def test_an_operator_is_not_led_to_a_change_that_needs_an_admin(open_page: Open, console: TutorialConsole) -> None:

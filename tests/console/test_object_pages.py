@@ -33,7 +33,6 @@ def test_a_failed_server_is_found_from_home_with_its_error_and_everything_that_u
     expect(page.get_by_role("row", name=re.compile("here"))).to_contain_text("refused")
     expect(page.get_by_role("link", name="Unicom", exact=True)).to_be_visible()
     expect(page.get_by_role("link", name="gtm.example.com A")).to_be_visible()
-    expect(page.get_by_role("listitem").filter(has_text="no response")).to_contain_text("maximum")
 
 
 def test_addresses_are_filtered_by_the_keyboard(open_page: Open) -> None:
@@ -74,7 +73,8 @@ def test_the_page_of_a_monitor_without_addresses_has_no_empty_card(open_page: Op
 def test_an_address_is_drained_with_a_countdown_and_not_deleted_while_it_is_used(open_page: Open) -> None:
     page = open_page("/health?address=server-mobile")
     expect(page).to_have_url(re.compile("/addresses/server-mobile$"))
-    page.get_by_role("button", name="Delete …").click()
+    page.get_by_role("button", name="More", exact=True).click()
+    page.get_by_role("menuitem", name="Delete …").click()
     dialog = page.get_by_role("dialog", name="server-mobile is in use")
     expect(dialog.get_by_role("link")).to_have_text(["Global", "Mobile"])
     dialog.get_by_role("button", name="Close").click()
@@ -84,7 +84,7 @@ def test_an_address_is_drained_with_a_countdown_and_not_deleted_while_it_is_used
     page.get_by_label("Reason").fill("new disk")
     page.get_by_role("button", name="Drain", exact=True).click()
     expect(page.get_by_text(re.compile(r"leaves caches in \d+ s"))).to_be_visible()
-    page.get_by_role("button", name="Remove override").click()
+    page.get_by_role("button", name="Put back …").click()
     page.get_by_role("button", name="Apply", exact=True).click()
     expect(page.get_by_role("button", name="Drain …")).to_be_visible()
 

@@ -125,16 +125,6 @@ def time_chart(t: Translator, day: Day, curves: Sequence[Curve], marks: Sequence
     return join_markup(plot, _time_labels(t, axis), _legend(curves, notes), _events(t, axis, marks))
 
 
-def line_chart(
-    t: Translator, axis: Axis, curves: Sequence[Curve], notes: Sequence[str], with_unit: Formatter
-) -> Markup:
-    """The curves as lines, with a gap for each missing value. The legend has a note for each curve."""
-    values = [value for curve in curves for value in curve.values if value is not None]
-    top = round_up(max(values, default=0.0))
-    plot = _plot(t, axis, curves, [_curve_path(curve, top) for curve in curves], top, with_unit)
-    return join_markup(plot, _time_labels(t, axis), _legend(curves, notes))
-
-
 def line_color(line: str) -> str:
     """The colour of a client line. It depends only on the line's code, so it is the same in every chart."""
     if line in NAMED_COLORS:
@@ -191,18 +181,6 @@ def _outline(lower_edge: Sequence[float], upper_edge: Sequence[float], top: floa
     backward = [f"V{_y(value, top)}H{step}" for step, value in enumerate(lower_edge)]
     backward.reverse()
     return "".join([f"M0,{_y(lower_edge[0], top)}", *forward, *backward, "Z"])
-
-
-def _curve_path(curve: Curve, top: float) -> Markup:
-    path = ""
-    previous = None
-    for step, value in enumerate(curve.values):
-        if value is not None:
-            # After a gap, move to the value without drawing (M). Otherwise draw a vertical line to it (V).
-            start = f"M{step}," if previous is None else "V"
-            path += f"{start}{_y(value, top)}H{step + 1}"
-        previous = value
-    return html_tag("path", {"class": "chart-line", "style": f"stroke: {curve.color}", "d": path})
 
 
 def _mark_line(axis: Axis, mark: Mark) -> Markup:

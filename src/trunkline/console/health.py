@@ -158,14 +158,15 @@ def milliseconds(latency: float | None) -> str:
 
 
 def draw_health_history(session: DraftSession, id: DocumentId) -> Update:
-    """Draws the periods in which an object's status did not change, as a coloured strip and as a list.
+    """Draws the periods in which an object's status did not change, as a list and as a coloured strip. An address has
+    no strip here, because its chart of the uptime has one.
 
     The periods are read again when the status changes.
     """
     ctx = session.ctx
     t = session.ctx.t
     Text("h2", t("Health history"))
-    strip = MarkupElement("div", classes="strip").props("aria-hidden=true")
+    strip = MarkupElement("div", classes="strip").props("aria-hidden=true").set_visibility(id.kind != "address")
     period_list = MarkupElement("ol", classes="periods")
 
     async def read() -> None:

@@ -24,7 +24,6 @@ from trunkline.console.health import draw_checks, draw_health_history, draw_moni
 from trunkline.console.hosts import draw_hosts
 from trunkline.console.i18n import Translator
 from trunkline.console.labels.layout import LAYOUTS, Field, Values
-from trunkline.console.latency_chart import draw_latencies
 from trunkline.console.parts.data_table import ListPager, Rows, StatusPager
 from trunkline.console.parts.formatting import display_name, object_path
 from trunkline.console.parts.markup import MarkupElement, facts, html_tag, span
@@ -269,12 +268,11 @@ SECTIONS: Mapping[str, tuple[Section, ...]] = {
     "pool": (draw_members, draw_traffic, draw_users, draw_settings, draw_health_history, draw_history),
     "address": (
         draw_hosts,
-        draw_results,
-        draw_users,
         draw_traffic,
+        draw_results,
         draw_uptime,
-        draw_latencies,
         draw_health_history,
+        draw_users,
         draw_members,
         draw_settings,
         draw_history,

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-import time
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from functools import partial
-from typing import Literal
+from inspect import isawaitable
 
 from nicegui import ui
 
-from trunkline.console.console_state import STATUS_TYPES, DocumentId, ObjectStatus, row_key
+from trunkline.console.console_state import STATUS_TYPES, ConsoleState, DocumentId, row_key
 from trunkline.console.drafts.bulk import delete_used_pool
 from trunkline.console.drafts.draft import (
     REFERENCES,
@@ -27,30 +26,22 @@ from trunkline.console.i18n import Translator
 from trunkline.console.labels.layout import NEW_LABELS, Values
 from trunkline.console.page import PageContext
 from trunkline.console.parts.data_table import Rows
-from trunkline.console.parts.fields import Fields, fill_in
 from trunkline.console.parts.formatting import display_name, kind_name, object_path
-from trunkline.console.parts.relative_time import HOUR
-from trunkline.console.parts.widgets import Text, dialog_result, row_button, titled_dialog
-from trunkline.console.previews.confirm import confirm_by_name, confirm_write, draw_answers, draw_consequences
+from trunkline.console.parts.widgets import Text, dialog_result, on_page, titled_dialog
+from trunkline.console.previews.confirm import confirm_by_name
+from trunkline.console.take_out.actions import end_silence, force_up, put_back, silence_address
+from trunkline.console.take_out.drain import override_address
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.document import Document
 from trunkline.documents.pool import Address, Override, Pool
-from trunkline.documents.reading.read import read_document
 from trunkline.documents.reference import MonitorReference
-from trunkline.errors import DocumentError, Problem
-from trunkline.reasons.reason import text
 from trunkline.results.documents import ApplyResult
-from trunkline.results.status import AddressStatus
 
 Action = Callable[[], object]
-Forced = Literal["up", "down", "drain"]
 
 
 MAX_REFERRERS = 20
 """How many of the documents that refer to a document are listed. The others are only counted."""
-
-OVERRIDE_HOURS = (0, 1, 4, 24, 168)
-"""The durations that are offered; 0 means until the override is removed."""
 
 
 class OperationButtons:
@@ -69,12 +60,20 @@ class OperationButtons:
 
     def draw(self, id: DocumentId) -> Update:
         """Draws the available actions. An update keeps existing buttons, because a click on a redrawn one is lost."""
+        buttons = _draw_actions(ui.element("div").classes("row row-actions"), _outline_button)
+        return lambda state: buttons.show(self._drain_action(id) | self._available_actions(id))
 
-        def draw_button(label: str) -> None:
-            ui.button(label, on_click=lambda: buttons.current[label]()).props("outline dense")  # runs the newest action
+    def draw_with_menu(self, id: DocumentId, further_actions: Mapping[str, Action]) -> Update:
+        """Draws buttons for the daily work on an address. Its other actions, and `further_actions`, are in a menu."""
+        buttons = _draw_actions(ui.element("div").classes("row row-actions"), _outline_button)
+        with ui.button(self._t("More")).props("flat dense icon-right=expand_more aria-haspopup=menu"):
+            menu = _draw_actions(ui.menu(), _menu_item)
 
-        buttons = Rows[str, Action](ui.element("div").classes("row row-actions"), draw_button)
-        return lambda state: buttons.show(self._available_actions(id))
+        def show(state: ConsoleState) -> None:
+            buttons.show(self._drain_action(id) | self._silence_action(id.key))
+            menu.show({**further_actions, **self._available_actions(id)})
+
+        return show
 
     def _available_actions(self, id: DocumentId) -> dict[str, Action]:
         t = self._t
@@ -85,8 +84,8 @@ class OperationButtons:
         if isinstance(document, AccessDomain | Pool | Address):
             label = t("Disable") if document.enabled else t("Enable")
             actions[label] = partial(self._enable, id, not document.enabled)
-        if id.kind == "address":
-            actions |= self._override_actions(id.key)
+        if self._can_override(id) and DocumentId(Override.kind, id.key) not in self._session.state.documents:
+            actions[t("Force up …")] = partial(self._write, force_up, id.key)
         owners = self._session.lists_with(self._domain, id) if self._domain else []
         # The document is moved in the first list that has other members too.
         owner = next((candidate for candidate in owners if len(members(candidate)) > 1), None)
@@ -95,17 +94,25 @@ class OperationButtons:
             actions[t("Move down")] = partial(self._move, owner, id, steps=1)
         return {**actions, t("Delete …"): partial(self._delete, id)}
 
-    def _override_actions(self, name: str) -> dict[str, Action]:
+    def _can_override(self, id: DocumentId) -> bool:
+        """Whether the document is an address that the node has, and the user may override it."""
+        return id.kind == "address" and id in self._session.state.documents and self._session.ctx.may_change("override")
+
+    def _drain_action(self, id: DocumentId) -> dict[str, Action]:
+        """The action that takes an address out, or else the one that ends its override."""
         t = self._t
-        if self._session.document(DocumentId("override", name)) is not None:
-            return {t("Remove override"): partial(self._remove_override, name)}
-        if ("address", name) not in self._session.state.documents:  # it is new in the draft
+        if not self._can_override(id):
             return {}
-        return {
-            t("Drain …"): partial(self._override, name, "drain"),
-            t("Force down …"): partial(self._override, name, "down"),
-            t("Force up …"): partial(self._override, name, "up"),
-        }
+        override = self._session.state.documents.get(DocumentId(Override.kind, id.key))
+        if not isinstance(override, Override):
+            return {t("Drain …"): partial(self._write, override_address, id.key)}
+        label = t("Remove override") if override.state == "up" else t("Put back …")
+        return {label: partial(put_back, self._session.ctx, id.key)}
+
+    def _silence_action(self, name: str) -> dict[str, Action]:
+        if DocumentId("silence", name) in self._session.state.documents:
+            return {self._t("End silence"): partial(self._write, end_silence, name)}
+        return {self._t("Silence …"): partial(self._write, silence_address, name)}
 
     async def _enable(self, id: DocumentId, enabled: bool) -> None:
         t = self._t
@@ -120,17 +127,10 @@ class OperationButtons:
             self._session.change_document(document.model_copy(update={"enabled": enabled}))
             await self._session.review()
 
-    async def _override(self, name: str, state: Forced) -> None:
-        if applied := await override_address(self._session.ctx, name, state):
+    async def _write(self, action: Callable[[PageContext, str], Awaitable[ApplyResult | None]], name: str) -> None:
+        """Runs an action on an address that writes at once, and offers to undo it."""
+        if applied := await action(self._session.ctx, name):
             self._session.offer_undo(applied)
-
-    async def _remove_override(self, name: str) -> None:
-        session = self._session
-        id = DocumentId("override", name)
-        if id in session.draft.changes:
-            session.replace_draft(session.draft.without(id))
-        else:
-            await session.delete(id)
 
     def _move(self, owner: Document, id: DocumentId, steps: int) -> None:
         reordered = move_by(members(owner), id, steps)
@@ -156,6 +156,29 @@ class OperationButtons:
         if await confirm_by_name(t, t("Delete {name}", name=name), warning, name, t("Delete"), plan):
             await ctx.write(ctx.client.delete, *id)
             self._session.replace_draft(self._session.draft.without(id))
+
+
+def _draw_actions(parent: ui.element, draw: Callable[[str, Action], None]) -> Rows[str, Action]:
+    """Keeps a control for each action in `parent`. A click runs the newest action that has its label."""
+
+    def draw_control(label: str) -> None:
+        async def run() -> None:
+            result = controls.current[label]()
+            if isawaitable(result):
+                await result
+
+        draw(label, on_page(run))
+
+    controls = Rows[str, Action](parent, draw_control)
+    return controls
+
+
+def _outline_button(label: str, action: Action) -> None:
+    ui.button(label, on_click=action).props("outline dense")
+
+
+def _menu_item(label: str, action: Action) -> None:
+    ui.menu_item(label, action).props("role=menuitem")
 
 
 async def _show_referrers(t: Translator, id: DocumentId, referrers: Sequence[DocumentId], count: int) -> None:
@@ -232,93 +255,3 @@ class FormButtons:
             return
         for change in saved.changes.changes.values():
             self._session.add_change(change)
-
-
-def _override_texts(t: Translator, name: str, state: Forced) -> tuple[str, str, str]:
-    """The title of the dialog, its button, and what the override does."""
-    return {
-        "drain": (
-            t("Drain {name}", name=name),
-            t("Drain"),
-            t("DNS stops answering with it. Clients that know it already can use it until the TTL expires."),
-        ),
-        "down": (
-            t("Force {name} down", name=name),
-            t("Force down"),
-            t("It is treated as down, whatever its health checks report."),
-        ),
-        "up": (
-            t("Force {name} up", name=name),
-            t("Force up"),
-            t("It is treated as up, whatever its health checks report."),
-        ),
-    }[state]
-
-
-def _draw_override(t: Translator, name: str, state: Forced, meaning: str, fields: Fields) -> Callable[[], Override]:
-    """Draws the inputs of an override. Returns a function that reads them; that function raises DocumentError."""
-    Text("p", meaning)
-    reason = fields.text("reason", t("Reason (visible to all users)")).props("autofocus")
-    durations = {hours: t("{hours} h", hours=hours) if hours else t("until it is removed") for hours in OVERRIDE_HOURS}
-    duration = ui.select(durations, value=0, label=t("Duration")).classes("wide")
-    alert = ui.checkbox(t("Send alerts about it meanwhile")).set_visibility(state == "drain")
-
-    def read() -> Override:
-        if not reason.value.strip():
-            message = text(t("Say why, so that others know when it may end."))
-            raise DocumentError([Problem(place="", field="reason", reason=message)])
-        expires = round(time.time()) + duration.value * HOUR if duration.value else None
-        body = {"name": name, "state": state, "reason": reason.value, "expires": expires, "alert": alert.value}
-        return read_document(Override, body, locate=lambda path: "")
-
-    return read
-
-
-async def override_address(ctx: PageContext, name: str, state: Forced = "drain") -> ApplyResult | None:
-    """Opens a dialog that asks for the reason and shows what changes, and then writes the override.
-
-    Returns the result of the write, or None if the user cancelled.
-    """
-    t = ctx.t
-    client = ctx.client
-    title, action, meaning = _override_texts(t, name, state)
-    # The plan is made before the user has typed a reason, so it uses a placeholder.
-    plan = await ctx.call(client.plan, [Override(name=name, state=state, reason="…")])
-
-    def draw(fields: Fields) -> Callable[[], Awaitable[ApplyResult]]:
-        read = _draw_override(t, name, state, meaning, fields)
-        draw_answers(t, plan.answers)
-        draw_consequences(t, plan)
-
-        async def write() -> ApplyResult:
-            override = read()
-            return await ctx.write(client.put, override, why=override.reason, expected=0)
-
-        return write
-
-    return await fill_in(ctx, title, action, draw, "plan")
-
-
-async def put_back(ctx: PageContext, name: str) -> None:
-    """Removes the override of the address after a preview."""
-    fetched = await ctx.get(Override, name)
-    plan = await ctx.call(ctx.client.plan_deletion, Override.kind, name)
-    await confirm_write(ctx, plan, ctx.client.delete, Override.kind, name, expected=fetched.revision)
-
-
-def draw_drain_buttons(ctx: PageContext, name: str) -> Callable[[ObjectStatus], None]:
-    """Draws the table cell with the buttons that drain an address and put it back.
-
-    Returns a function that updates the cell from the address's status.
-    """
-    t = ctx.t
-    with ui.element("td"):
-        drain_button = row_button(t("Drain {name}", name=name), partial(override_address, ctx, name), t("Drain …"))
-        put_back_button = row_button(t("Put {name} back", name=name), partial(put_back, ctx, name), t("Put back …"))
-
-    def show(row: ObjectStatus) -> None:
-        override = row.override if isinstance(row, AddressStatus) else None
-        drain_button.props("no-wrap").set_visibility(override is None)
-        put_back_button.props("no-wrap").set_visibility(override is not None and override.state != "up")
-
-    return show

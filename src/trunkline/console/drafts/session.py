@@ -16,7 +16,7 @@ from trunkline.console.drafts.summary import past_change, planned_change
 from trunkline.console.page import PageContext
 from trunkline.console.parts.formatting import object_path
 from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask
-from trunkline.console.previews.confirm import confirm_plan, confirm_write
+from trunkline.console.previews.confirm import confirm_plan
 from trunkline.console.previews.undo import undo_revision
 from trunkline.documents.document import Document
 from trunkline.errors import Conflict
@@ -121,10 +121,6 @@ class DraftSession:
         if self.applied is not None:
             await self._run("undo", partial(self._undo, self.applied.revision))
 
-    async def delete(self, id: DocumentId) -> None:
-        """Deletes the document after a preview."""
-        await self._run("delete", partial(self._delete, id))
-
     async def _run(self, name: str, operation: Callable[[], Awaitable[object]]) -> None:
         """Runs an operation that has a dialog, after all earlier ones. A second click on the same button is ignored.
 
@@ -161,10 +157,6 @@ class DraftSession:
         if await undo_revision(self.ctx, revision):
             self.applied = None
             self._redraw()
-
-    async def _delete(self, id: DocumentId) -> None:
-        plan = await self.ctx.call(self.ctx.client.plan_deletion, *id)
-        await confirm_write(self.ctx, plan, self.ctx.client.delete, *id)
 
     def _status(self) -> DraftStatus:
         conflicts = self.draft.conflicts(self.state)

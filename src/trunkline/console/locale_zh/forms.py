@@ -12,6 +12,5 @@ WORDS = {
     "Put back …": "恢复…",
     "Put {name} back": "恢复 {name}",
     "Name, IP address, line or state": "名称、IP 地址、线路或状态",
-    "Force down": "强制下线",
     "Force up": "强制上线",
 }

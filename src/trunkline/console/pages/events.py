@@ -13,7 +13,6 @@ from typing import NamedTuple
 from nicegui import ui
 
 from trunkline.console.console_state import ConsoleState
-from trunkline.console.maintenance import draw_planned, plan_maintenance
 from trunkline.console.page import Page, PageContext
 from trunkline.console.parts.data_table import Rows
 from trunkline.console.parts.markup import Markup, MarkupElement
@@ -22,6 +21,7 @@ from trunkline.console.parts.relative_time import parse_time, time_zone_name
 from trunkline.console.parts.widgets import Text, row_button, search_input, section_links
 from trunkline.console.previews.confirm import confirm_write
 from trunkline.console.previews.undo import undo_revision
+from trunkline.console.take_out.planned import draw_planned
 from trunkline.console.timeline import Entry, Query, read_timeline
 
 BATCH_SIZE = 25
@@ -63,11 +63,8 @@ async def build(ctx: PageContext) -> None:
     draw_planned(ctx)
     with ui.element("div").classes("row between event-sections"):
         section_links(t("Kinds of events"), "/events?log=", {name: t(title) for name, title in SECTIONS.items()}, log)
-        with ui.element("div").classes("row"):
-            if ctx.may_change("contact_group"):
-                ui.link(t("Alert contacts"), "/contacts")
-            if ctx.may_change("maintenance"):
-                ui.button(t("Plan maintenance …"), on_click=partial(plan_maintenance, ctx)).props("outline")
+        if ctx.may_change("contact_group"):
+            ui.link(t("Alert contacts"), "/contacts")
     await _Timeline(ctx, (log,) if log else OVERVIEW).follow()
 
 

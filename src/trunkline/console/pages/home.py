@@ -12,7 +12,6 @@ from urllib.parse import quote, unquote
 from nicegui import ui
 
 from trunkline.client import Client, Json, StatusPage
-from trunkline.console.canvas.operations import override_address, put_back
 from trunkline.console.console_state import CACHED_STATES, DocumentId, row_key
 from trunkline.console.drafts.storage import draft_paths
 from trunkline.console.event_markup import changed_answers
@@ -41,6 +40,8 @@ from trunkline.console.parts.state import (
 from trunkline.console.parts.widgets import Text, on_page, panel, search_input, title_row
 from trunkline.console.readers import MAX_ENTRIES, Rates, RecentActivity
 from trunkline.console.series_panels import draw_queries_by_line
+from trunkline.console.take_out.actions import put_back
+from trunkline.console.take_out.drain import override_address
 from trunkline.errors import TrunklineError
 from trunkline.results.answers import AnswerEffect, Incident
 from trunkline.results.documents import HistoryEntry

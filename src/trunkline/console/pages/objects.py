@@ -9,7 +9,7 @@ from typing import NamedTuple
 from nicegui import ui
 
 from trunkline.client import Json, StatusPage
-from trunkline.console.canvas.operations import OperationButtons, draw_drain_buttons
+from trunkline.console.canvas.operations import OperationButtons
 from trunkline.console.console_state import STATUS_TYPES, ConsoleState, DocumentId, ObjectStatus
 from trunkline.console.diagnostics.query_form import page_url, set_page_url
 from trunkline.console.drafts.draft import USER_KINDS
@@ -30,8 +30,11 @@ from trunkline.console.parts.search_words import search_filter
 from trunkline.console.parts.state import DISABLED, chip, state_of
 from trunkline.console.parts.widgets import Text, search_input
 from trunkline.console.series_panels import LOADS_INTERVAL
+from trunkline.console.take_out.actions import draw_drain_buttons
+from trunkline.console.take_out.planned import draw_planned
 from trunkline.console.traffic import rate_markup
 from trunkline.console.unsaved_input import leave_page
+from trunkline.documents.silence import Silence
 from trunkline.results.status import NO_REFERRERS, AddressStatus, DomainStatus, MonitorStatus, OverrideStatus
 from trunkline.results.traffic import Load
 
@@ -121,6 +124,8 @@ class ObjectPage:
             self._sections.append(self._draw_state())
             if self._ctx.may_change(self._id.kind):
                 self._sections.append(self._draw_buttons())
+        if self._id.kind == "address":
+            draw_planned(self._ctx, self._id.key)
         with ui.element("div").classes("object-page"):
             for draw in SECTIONS[self._id.kind]:
                 with ui.element("section").classes("panel"):
@@ -136,10 +141,13 @@ class ObjectPage:
 
         def show(state: ConsoleState) -> None:
             row = state.rows[self._id]
-            label.show(chip(t, state_of(row)))
+            endpoint = span(endpoint_of(row), "mono object-endpoint") if isinstance(row, AddressStatus) else ""
+            label.show(chip(t, state_of(row)), endpoint)
             reason.set_text(reason_text(t, row))
             override = row.override if isinstance(row, AddressStatus) else None
-            note.show(*_override_note(t, override))
+            silence = state.of_kind(Silence).get(row.name) if isinstance(row, AddressStatus) else None
+            is_in_reason = isinstance(row, AddressStatus) and "silenced" in row.reason.codes
+            note.show(*_override_note(t, override), _silence_note(t, silence) if silence and not is_in_reason else "")
             note.set_visibility(bool(note.markup))
 
         return show
@@ -148,14 +156,20 @@ class ObjectPage:
         ctx = self._ctx
         t = self._t
         id = self._id
+        rename = partial(rename_object, ctx, id)
+        domains_url = page_url("/domains", id.as_filter())
         with ui.element("div").classes("row object-actions"):
             with ui.element("div").classes("row row-actions"):
                 ui.button(t("Edit …"), icon="edit", on_click=lambda: open_form(ctx, *id)).props("dense")
-                ui.button(t("Rename …"), on_click=lambda: rename_object(ctx, id)).props("outline dense")
-                if id.kind in ("pool", "address"):
-                    domains_button = ui.button(t("Its access domains")).props("outline dense")
-                    domains_button.props["href"] = page_url("/domains", id.as_filter())
-            return OperationButtons(self.session).draw(self._id)
+                if id.kind != "address":
+                    ui.button(t("Rename …"), on_click=rename).props("outline dense")
+                if id.kind == "pool":
+                    ui.button(t("Its access domains")).props("outline dense").props["href"] = domains_url
+            buttons = OperationButtons(self.session)
+            if id.kind != "address":
+                return buttons.draw(id)
+            show_domains = partial(ui.navigate.to, domains_url)
+            return buttons.draw_with_menu(id, {t("Its access domains"): show_domains, t("Rename …"): rename})
 
 
 def _override_note(t: Translator, override: OverrideStatus | None) -> Iterator[Markup]:
@@ -171,6 +185,11 @@ def _override_note(t: Translator, override: OverrideStatus | None) -> Iterator[M
         yield html_tag("strong", {}, text)
     if override and override.expires:
         yield span(t("ends at {when}", when=format_time(t, override.expires)), "block")
+
+
+def _silence_note(t: Translator, silence: Silence) -> Markup:
+    when = format_time(t, silence.expires)
+    return span(t("Silenced until {when} by {by}: {why}", when=when, by=silence.by, why=silence.reason), "block")
 
 
 async def rename_object(ctx: PageContext, id: DocumentId) -> None:

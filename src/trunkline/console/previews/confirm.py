@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from typing import TypeVar
 
 from nicegui import ui
@@ -110,7 +110,7 @@ def draw_plan(t: Translator, plan: Plan) -> None:
     draw_records(t, plan.zones)
     draw_documents(t, plan)
     if plan.answers or not plan.zones:
-        draw_answers(t, plan.answers)
+        draw_answers(t, plan.answers, servers=plan.servers)
     draw_consequences(t, plan)
 
 
@@ -150,15 +150,17 @@ def draw_left_out_count(t: Translator, count: int) -> None:
         Text("p", t("… and {count} more", count=count), "quiet")
 
 
-def draw_answers(t: Translator, answers: Sequence[AnswerChange], title: str = "") -> None:
-    """Draws the changed answers of a plan."""
+def draw_answers(
+    t: Translator, answers: Sequence[AnswerChange], title: str = "", servers: Mapping[str, str] | None = None
+) -> None:
+    """Draws the changed answers of a plan. `servers` has the names of the servers by their records."""
     if not answers:
         Text("p", t("No DNS answers change."), "quiet")
         return
     groups = group_answers(answers).groups
     Text("h3", title or t("Answers that change"))
     with draw_answer_table(t, title or t("Answers that change")):
-        draw_answer_rows(t, groups[:MAX_ANSWERS])
+        draw_answer_rows(t, groups[:MAX_ANSWERS], servers)
     draw_left_out_count(t, len(groups) - MAX_ANSWERS)
 
 
@@ -168,11 +170,13 @@ def draw_answer_table(t: Translator, name: str = "") -> ui.element:
     return draw_table(titles, "changed-answers", name=name)
 
 
-def draw_answer_rows(t: Translator, groups: Sequence[AnswerGroup[AnswerChange]]) -> None:
+def draw_answer_rows(
+    t: Translator, groups: Sequence[AnswerGroup[AnswerChange]], servers: Mapping[str, str] | None = None
+) -> None:
     """Draws a row for each group of changed answers."""
     for group in groups:
-        before = answer_text(group.row, after=False) or t("no records")
-        after = answer_text(group.row, after=True) or t("no records")
+        before = answer_text(group.row, after=False, servers=servers) or t("no records")
+        after = answer_text(group.row, after=True, servers=servers) or t("no records")
         domains = domain_list(t, group.access_domains)
         line = t.line(group.row.line)
         draw_row(domains, line, Cell(before, "answer"), Cell(after, "answer"), t.reason(group.row.reason))

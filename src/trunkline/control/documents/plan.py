@@ -110,7 +110,10 @@ def _warn_of_fallbacks(before: Compiled, after: Compiled) -> list[Problem]:
     keys = [key for key in recompiled if _fallback_lines(after, key) - _fallback_lines(before, key)]
     if not keys:
         return []
-    return [Problem("", "", Reason("left_without_address", count=len(keys), name=min(keys), more=len(keys) - 1))]
+    unnamed_count = len(keys) - 1
+    return [
+        Problem("", "", Reason("left_without_address", count=len(keys), name=min(keys), more=unnamed_count or None))
+    ]
 
 
 def _fallback_lines(compiled: Compiled, key: str) -> set[str]:

@@ -1,0 +1,1 @@
+"""Taking servers out and putting them back: drains, planned maintenance, forced states and silences."""

@@ -1,0 +1,99 @@
+"""The smaller actions on an address: putting it back, forcing it up, and silencing it."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Awaitable, Callable
+from functools import partial
+
+from nicegui import ui
+
+from trunkline.console.console_state import ObjectStatus
+from trunkline.console.page import PageContext
+from trunkline.console.parts.fields import Fields, fill_in
+from trunkline.console.parts.relative_time import HOUR
+from trunkline.console.parts.widgets import Text, row_button
+from trunkline.console.previews.confirm import confirm_write, draw_answers, draw_consequences
+from trunkline.console.take_out.drain import override_address
+from trunkline.console.take_out.inputs import NO_END, draw_reason, durations
+from trunkline.documents.pool import Override
+from trunkline.documents.reading.read import read_document
+from trunkline.documents.silence import Silence
+from trunkline.results.documents import ApplyResult
+from trunkline.results.status import AddressStatus
+
+DEFAULT_SILENCE = 4 * HOUR
+
+
+async def force_up(ctx: PageContext, name: str) -> ApplyResult | None:
+    """Asks for the reason, shows what changes, and forces the address up. Returns None if the user cancelled."""
+    t = ctx.t
+    # The plan is made before the user has typed a reason, so it uses a placeholder.
+    plan = await ctx.call(ctx.client.plan, [Override(name=name, state="up", reason="…")])
+
+    def draw(fields: Fields) -> Callable[[], Awaitable[ApplyResult]]:
+        Text("p", t("It is treated as up, whatever its health checks report."))
+        read_reason = draw_reason(t, fields)
+        options = {NO_END: t("until it is removed"), **durations(t)}
+        duration = ui.select(options, value=NO_END, label=t("Duration")).classes("wide")
+        draw_consequences(t, plan)
+        draw_answers(t, plan.answers, servers=plan.servers)
+
+        async def write() -> ApplyResult:
+            expires = None if duration.value == NO_END else round(time.time()) + duration.value
+            body = {"name": name, "state": "up", "reason": read_reason(), "expires": expires}
+            override = read_document(Override, body, locate=lambda path: "")
+            return await ctx.write(ctx.client.put, override, why=override.reason, expected=0)
+
+        return write
+
+    return await fill_in(ctx, t("Force {name} up", name=name), t("Force up"), draw, "plan")
+
+
+async def silence_address(ctx: PageContext, name: str) -> ApplyResult | None:
+    """Asks for the reason and the duration, and silences the address. Returns None if the user cancelled."""
+    t = ctx.t
+
+    def draw(fields: Fields) -> Callable[[], Awaitable[ApplyResult]]:
+        Text("p", t("It causes no alert, unless no working server is left. Answers do not change."))
+        read_reason = draw_reason(t, fields)
+        duration = ui.select(durations(t), value=DEFAULT_SILENCE, label=t("Duration")).classes("wide")
+
+        async def write() -> ApplyResult:
+            body = {"name": name, "reason": read_reason(), "expires": round(time.time()) + duration.value}
+            silence = read_document(Silence, body, locate=lambda path: "")
+            return await ctx.write(ctx.client.put, silence, why=silence.reason, expected=0)
+
+        return write
+
+    return await fill_in(ctx, t("Silence {name}", name=name), t("Silence"), draw)
+
+
+async def end_silence(ctx: PageContext, name: str) -> ApplyResult:
+    """Ends the silence of the address at once: that changes no answer, so it has no preview."""
+    return await ctx.write(ctx.client.delete, Silence.kind, name)
+
+
+async def put_back(ctx: PageContext, name: str) -> None:
+    """Removes the override of the address after a preview."""
+    fetched = await ctx.get(Override, name)
+    plan = await ctx.call(ctx.client.plan_deletion, Override.kind, name)
+    await confirm_write(ctx, plan, ctx.client.delete, Override.kind, name, expected=fetched.revision)
+
+
+def draw_drain_buttons(ctx: PageContext, name: str) -> Callable[[ObjectStatus], None]:
+    """Draws the table cell with the buttons that drain an address and put it back.
+
+    Returns a function that updates the cell from the address's status.
+    """
+    t = ctx.t
+    with ui.element("td"):
+        drain_button = row_button(t("Drain {name}", name=name), partial(override_address, ctx, name), t("Drain …"))
+        put_back_button = row_button(t("Put {name} back", name=name), partial(put_back, ctx, name), t("Put back …"))
+
+    def show(row: ObjectStatus) -> None:
+        override = row.override if isinstance(row, AddressStatus) else None
+        drain_button.props("no-wrap").set_visibility(override is None)
+        put_back_button.props("no-wrap").set_visibility(override is not None and override.state != "up")
+
+    return show

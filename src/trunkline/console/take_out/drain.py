@@ -1,0 +1,168 @@
+"""The dialog that drains addresses, now or at planned times."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Awaitable, Callable
+from datetime import datetime, tzinfo
+from zoneinfo import ZoneInfo
+
+from nicegui import ui
+
+from trunkline.client import Json
+from trunkline.client.drains import DrainPreview, preview_drain
+from trunkline.console.page import PageContext
+from trunkline.console.parts.fields import Fields, fill_in, search_select
+from trunkline.console.parts.formatting import shorten_list
+from trunkline.console.parts.refresh import RefreshTask
+from trunkline.console.parts.widgets import Text
+from trunkline.console.previews.confirm import draw_answers, draw_consequences, draw_warning
+from trunkline.console.take_out.inputs import NO_END, draw_reason, durations, input_error, submit_on_enter
+from trunkline.documents.maintenance import Maintenance
+from trunkline.documents.pool import Override
+from trunkline.documents.reading.read import read_document
+from trunkline.documents.time_zones import find_time_zone
+from trunkline.errors import DocumentError, TrunklineError
+from trunkline.reasons.reason import Reason
+from trunkline.results.documents import ApplyResult
+
+TYPED_END = -1
+"""The choice of duration with which the user types the end."""
+
+
+async def override_address(ctx: PageContext, name: str) -> ApplyResult | None:
+    """Opens the dialog for this address. Returns the result of the write, or None if the user cancelled."""
+    t = ctx.t
+    preview = await ctx.call(preview_drain, ctx.client, [name])
+
+    def draw(fields: Fields) -> Callable[[], Awaitable[ApplyResult]]:
+        return _DrainForm(ctx, name, fields, preview).write
+
+    return await fill_in(ctx, t("Drain {name}", name=name), t("Drain"), draw, "plan")
+
+
+class _DrainForm:
+    """The inputs of a drain, and its preview, which follows them. It draws itself into the current element."""
+
+    def __init__(self, ctx: PageContext, name: str, fields: Fields, preview: DrainPreview) -> None:
+        t = ctx.t
+        self._ctx = ctx
+        self._name = name
+        self._fields = fields
+        Text("p", t("DNS stops answering with it. Clients that know it already can use it until the TTL expires."))
+        self._read_reason = draw_reason(t, fields)
+        with ui.element("div").classes("drain-inputs"):
+            self._is_planned = ui.select({False: t("Now"), True: t("Later")}, value=False, label=t("Start"))
+            self._starts = self._draw_time("starts", t("From"))
+            options = {NO_END: t("until it is put back"), **durations(t), TYPED_END: t("until a set time")}
+            self._duration = fields.add("duration", ui.select(options, value=NO_END, label=t("Duration")))
+            self._ends = self._draw_time("ends", t("Until"))
+            repeats = {"": t("Only once"), "daily": t("Daily"), "weekly": t("Weekly")}
+            self._repeat = ui.select(repeats, value="", label=t("Repeat"))
+            browser_zone = t.zone.key if isinstance(t.zone, ZoneInfo) else ""
+            self._time_zone = fields.text("time_zone", t("Time zone"), value=browser_zone).props("debounce=300")
+            submit_on_enter(self._time_zone, fields)
+            others = ui.select([], value=[], label=t("Further addresses"), multiple=True, with_input=True)
+            self._others = fields.add("name", others.props("use-chips"))
+            search_select(ctx, others, "address")
+        self._alert = ui.checkbox(t("Send alerts about it meanwhile"))
+        self._preview = ui.element("div").classes("drain-preview")
+        self._show_preview(preview)
+        self._show_needed_inputs()
+        refresh = RefreshTask(self._update_preview)
+        for control in (self._is_planned, self._duration):
+            control.on_value_change(self._show_needed_inputs)
+        times = self._is_planned, self._starts, self._duration, self._ends, self._repeat, self._time_zone
+        for time_or_addresses in (*times, self._others):
+            time_or_addresses.on_value_change(lambda: refresh.request())
+
+    def _draw_time(self, field: str, label: str) -> ui.input:
+        time_input = self._fields.text(field, label).props("type=datetime-local stack-label")
+        submit_on_enter(time_input, self._fields)
+        return time_input
+
+    def _show_needed_inputs(self) -> None:
+        for control in (self._starts, self._repeat, self._time_zone):
+            control.set_visibility(self._is_planned.value)
+        self._ends.set_visibility(self._duration.value == TYPED_END)
+
+    @property
+    def _names(self) -> list[str]:
+        return list(dict.fromkeys([self._name, *self._others.value]))
+
+    async def _update_preview(self) -> None:
+        try:
+            schedule = self._read_maintenance(reason="…") if self._is_planned.value else None
+        except DocumentError:  # the user is still typing the times
+            schedule = None
+        try:
+            preview = await self._ctx.call(preview_drain, self._ctx.client, self._names, schedule)
+        except TrunklineError as error:
+            self._preview.clear()
+            self._fields.show_error(error)
+            return
+        if not self._preview.is_deleted:
+            self._show_preview(preview)
+
+    def _show_preview(self, preview: DrainPreview) -> None:
+        t = self._ctx.t
+        with self._preview.clear():
+            if self._is_planned.value:
+                Text("p", t("The preview uses the present health and traffic."), "quiet")
+            if preview.overlapping:
+                draw_warning(t("Also drained at that time: {names}", names=shorten_list(preview.overlapping)))
+            draw_consequences(t, preview.plan)
+            draw_answers(t, preview.plan.answers, servers=preview.plan.servers)
+
+    async def write(self) -> ApplyResult:
+        """Writes the drain or the maintenance of all chosen addresses in one revision. Raises TrunklineError."""
+        ctx = self._ctx
+        reason = self._read_reason()
+        document = self._read_maintenance(reason) if self._is_planned.value else self._read_override(reason)
+        names = self._names
+        if len(names) == 1 and isinstance(document, Override):
+            return await ctx.write(ctx.client.put, document, why=reason, expected=0)
+        stored = await ctx.call(ctx.client.list, document.kind)
+        if taken_names := tuple(body["name"] for body in stored.body if body["name"] in names):
+            code = "already_overridden" if isinstance(document, Override) else "already_planned"
+            raise input_error("name", Reason(code, names=taken_names))
+        documents = [document.model_copy(update={"name": name}) for name in names]
+        return await ctx.write(ctx.client.apply, documents, why=reason)
+
+    def _read_override(self, reason: str) -> Override:
+        expires = self._read_end(starts=round(time.time()), zone=self._ctx.t.zone)
+        body = {"name": self._name, "state": "drain", "reason": reason, "expires": expires, "alert": self._alert.value}
+        return read_document(Override, body, locate=lambda path: "")
+
+    def _read_maintenance(self, reason: str) -> Maintenance:
+        zone_name = self._time_zone.value.strip()
+        zone = find_time_zone(zone_name) if zone_name else self._ctx.t.zone
+        if zone_name and zone is None:
+            raise input_error("time_zone", Reason("unknown_time_zone", name=zone_name))
+        starts = _read_future_time("starts", self._starts.value, zone)
+        ends = self._read_end(starts.timestamp(), zone)
+        if ends is None:
+            raise input_error("duration", Reason("planned_needs_end"))
+        body: Json = {"name": self._name, "reason": reason, "starts": starts.isoformat(), "ends": ends}
+        body["alert"] = self._alert.value
+        if self._repeat.value:
+            body |= {"repeat": self._repeat.value, "time_zone": zone_name}
+        return read_document(Maintenance, body, locate=lambda path: "")
+
+    def _read_end(self, starts: float, zone: tzinfo | None) -> float | None:
+        """The end in seconds since the epoch; None if there is none."""
+        seconds: int = self._duration.value
+        if seconds == TYPED_END:
+            return _read_future_time("ends", self._ends.value, zone).timestamp()
+        return None if seconds == NO_END else starts + seconds
+
+
+def _read_future_time(field: str, typed: str | None, zone: tzinfo | None) -> datetime:
+    """The time in an input. Raises DocumentError for `field` if it is incomplete, or has passed."""
+    try:
+        moment = datetime.fromisoformat(typed or "").replace(tzinfo=zone).astimezone(zone)
+    except (ValueError, OverflowError):
+        raise input_error(field, Reason("date_and_time")) from None
+    if moment.timestamp() <= time.time():
+        raise input_error(field, Reason("time_has_passed"))
+    return moment

@@ -1,0 +1,82 @@
+"""The list of planned maintenance, with the buttons that cancel it."""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterable, Sequence
+from functools import partial
+
+from nicegui import ui
+
+from trunkline.console.console_state import ConsoleState
+from trunkline.console.i18n import Translator
+from trunkline.console.page import PageContext
+from trunkline.console.parts.data_table import Rows
+from trunkline.console.parts.formatting import shorten_list
+from trunkline.console.parts.markup import MarkupElement, span
+from trunkline.console.parts.relative_time import format_time
+from trunkline.console.parts.widgets import panel, row_button
+from trunkline.console.previews.confirm import confirm_write
+from trunkline.documents.maintenance import Maintenance
+
+MINUTE_FORMAT = "%Y-%m-%d %H:%M"
+
+Work = tuple[Maintenance, ...]
+"""The maintenance of addresses that were planned together: they have the same times and the same reason."""
+
+
+def draw_planned(ctx: PageContext, address: str | None = None) -> None:
+    """Draws the list, which is hidden while nothing is planned. With `address`, it has only that address's work."""
+    with panel(ctx.t("Planned maintenance")) as section:
+        rows = Rows[Work, None](ui.element("ul").classes("planned"), partial(_draw_work, ctx))
+
+    def show(state: ConsoleState) -> None:
+        all_planned = state.of_kind(Maintenance).values()
+        planned = [maintenance for maintenance in all_planned if address in (None, maintenance.name)]
+        section.set_visibility(bool(planned))
+        rows.show(dict.fromkeys(_grouped(planned)))
+
+    ctx.on_update(show)
+
+
+def _grouped(planned: Iterable[Maintenance]) -> list[Work]:
+    """The work in the order of its start."""
+    groups: dict[Hashable, list[Maintenance]] = {}
+    for maintenance in sorted(planned, key=lambda maintenance: (maintenance.upcoming, maintenance.name)):
+        key = maintenance.upcoming, maintenance.schedule, maintenance.reason, maintenance.by
+        groups.setdefault(key, []).append(maintenance)
+    return [tuple(group) for group in groups.values()]
+
+
+def _draw_work(ctx: PageContext, work: Work) -> None:
+    t = ctx.t
+    names = [maintenance.name for maintenance in work]
+    title = shorten_list(names)
+    first = work[0]
+    details = f" · {_times(t, first)} · {first.reason}"
+    with ui.element("li").classes("row between"):
+        MarkupElement("span", span(title, "name"), details, span(f" · {first.by}", "quiet"))
+        if not ctx.may_change(Maintenance.kind):
+            return
+        cancel_next = partial(_cancel, ctx, names, planned=True)
+        with ui.element("div").classes("row"):
+            if first.repeat:
+                row_button(t("Skip the next maintenance of {name}", name=title), cancel_next, t("Skip the next"))
+                end_series = partial(_cancel, ctx, names, series=True)
+                row_button(t("End the series of {name}", name=title), end_series, t("End the series"))
+            else:
+                row_button(t("Cancel the maintenance of {name}", name=title), cancel_next, t("Cancel"))
+
+
+def _times(t: Translator, maintenance: Maintenance) -> str:
+    """The next occurrence in the user's time zone, and how it repeats."""
+    starts, ends = (format_time(t, moment, MINUTE_FORMAT) for moment in maintenance.upcoming)
+    period = f"{starts} – {ends}"
+    if not maintenance.repeat:
+        return period
+    repeat = t("Daily") if maintenance.repeat == "daily" else t("Weekly")
+    return f"{period} · {repeat} ({maintenance.time_zone})"
+
+
+async def _cancel(ctx: PageContext, names: Sequence[str], *, planned: bool = False, series: bool = False) -> None:
+    plan = await ctx.call(ctx.client.plan_undrain, names, planned=planned, series=series)
+    await confirm_write(ctx, plan, ctx.client.undrain, names, planned=planned, series=series)
