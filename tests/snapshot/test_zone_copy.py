@@ -152,3 +152,10 @@ def test_copies_have_what_clients_on_no_line_get_while_all_is_up(situation: Situ
 def _text(wire: bytes) -> str:
     """An address or a name."""
     return str(ip_address(wire)) if len(wire) == 4 else dns.name.from_wire(wire, 0)[0].to_text()
+
+
+def test_a_copy_has_only_as_many_addresses_of_a_large_pool_as_bind_accepts() -> None:
+    servers = [address(f"a{number:03}", f"192.0.2.{number}") for number in range(1, 102)]
+    large = config(zone(), servers, pool("P", [server.name for server in servers]), domain(pools=["P"]))
+    _, copied_addresses = contents(copied(large))["gtm.example.com", "A"]
+    assert copied_addresses == {server.endpoint for server in servers[:100]}

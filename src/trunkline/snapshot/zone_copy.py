@@ -43,6 +43,9 @@ _POINTER_TO_ORIGIN = (_COMPRESSION_POINTER | QUESTION_OFFSET).to_bytes(2)
 
 _CLASS_IN = 1
 
+MAX_COPIED_ADDRESSES = 100
+"""The most addresses of one access domain in a copy. By default, BIND refuses a whole zone with a larger record set."""
+
 MADE_BY_SIGNING = frozenset({RdataType.DNSKEY, RdataType.CDS, RdataType.CDNSKEY})
 """Apex records that signing adds. The copy is unsigned, so it omits them."""
 
@@ -171,7 +174,7 @@ def _record_set(domain: AccessDomain, choice: Choice) -> RecordSet | None:
         address = _heaviest(pool.addresses) if pool.draw.is_weighted else pool.addresses[0]
         return RecordSet(int(RdataType.CNAME), ttl, (endpoint_to_wire(address.endpoint),))
     endpoints = [endpoint for endpoint in choice.endpoints if endpoint_type(endpoint) != "domain"]
-    return RecordSet(int(RdataType[domain.type]), ttl, tuple(map(endpoint_to_wire, endpoints)))
+    return RecordSet(int(RdataType[domain.type]), ttl, tuple(map(endpoint_to_wire, endpoints[:MAX_COPIED_ADDRESSES])))
 
 
 def _heaviest(members: Iterable[Weighted]) -> Weighted:
