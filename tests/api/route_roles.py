@@ -7,7 +7,7 @@ from functools import cache
 
 from trunkline.api.app import create_app
 from trunkline.api.router import PREFIX
-from trunkline.documents.token import Role
+from trunkline.documents.role import Role
 
 
 @cache

@@ -11,7 +11,8 @@ from tests.support.given import address, addresses, config, domain, monitor, ove
 from trunkline.client import Client
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
-from trunkline.documents.kinds import SECTION_OF, SECTIONS
+from trunkline.documents.kind_names import SECTION_OF
+from trunkline.documents.kinds import SECTIONS
 from trunkline.documents.line import CustomLine
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.monitors.monitor import Location

@@ -2,7 +2,7 @@ import pytest
 
 from trunkline.api.bodies import encode, encode_in_parts, parse_json
 from trunkline.api.document_sections import read_sections
-from trunkline.documents.differences import FieldChange
+from trunkline.documents.field_change import FieldChange
 from trunkline.documents.reading.read import read_data
 from trunkline.errors import BadRequest, DocumentError, Problem
 from trunkline.reasons.reason import Reason

@@ -18,11 +18,12 @@ from trunkline.cli.files import documents_of
 from trunkline.client import Client
 from trunkline.control.roles import VIEWER_KINDS
 from trunkline.documents.contact_group import ContactGroup
-from trunkline.documents.differences import FieldChange
-from trunkline.documents.kinds import SECTION_OF
+from trunkline.documents.field_change import FieldChange
+from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.reading.read import read_data
+from trunkline.documents.role import Role
 from trunkline.documents.settings import Settings
-from trunkline.documents.token import Role, Token
+from trunkline.documents.token import Token
 from trunkline.errors import DocumentError, Forbidden
 from trunkline.results.security import Holder
 

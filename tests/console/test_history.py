@@ -13,7 +13,7 @@ from tests.console.console_server import TutorialConsole
 from trunkline.client import Client
 from trunkline.console.event_markup import SIGNS, differences
 from trunkline.console.i18n import CHINESE, KINDS, Translator
-from trunkline.documents.kinds import SECTION_OF
+from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.monitors.monitor import Location
 from trunkline.results.documents import RecordedChange
 

@@ -13,7 +13,7 @@ from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext
 from trunkline.console.pages.lines import _Table
 from trunkline.console.parts.refresh import RefreshTask
-from trunkline.documents.token import Role
+from trunkline.documents.role import Role
 from trunkline.reasons.reason import text
 from trunkline.results.line_table import TableCoverage, TableStatus
 from trunkline.results.security import Holder, Permissions

@@ -13,8 +13,8 @@ from trunkline.api.app import ROUTERS
 from trunkline.api.router import allowed_routes
 from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext
-from trunkline.documents.kinds import SECTION_OF
-from trunkline.documents.token import Role
+from trunkline.documents.kind_names import SECTION_OF
+from trunkline.documents.role import Role
 from trunkline.results.security import Holder, Permissions
 
 NO_FEED: Any = None

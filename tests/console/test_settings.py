@@ -16,8 +16,8 @@ from trunkline.console.pages.settings import ROLE_DESCRIPTIONS, commands, expiry
 from trunkline.console.parts.fields import Schema
 from trunkline.console.server_options import body_of, parse_value, setting_fields, value_at
 from trunkline.documents.contact_group import Event
+from trunkline.documents.role import Role
 from trunkline.documents.settings import Settings
-from trunkline.documents.token import Role
 from trunkline.errors import Unauthorized
 from trunkline.results.security import TokenInfo
 

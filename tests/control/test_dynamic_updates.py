@@ -26,7 +26,7 @@ from trunkline.control.dns_requests.dispatch import Dispatch
 from trunkline.control.dns_requests.tsig import key_of
 from trunkline.control.logs import history
 from trunkline.documents.document import Document
-from trunkline.documents.token import Role
+from trunkline.documents.role import Role
 from trunkline.documents.warn import warn
 from trunkline.documents.zones.primaries import TsigKey
 from trunkline.documents.zones.zone import Zone

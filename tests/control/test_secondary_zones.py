@@ -22,7 +22,7 @@ from trunkline.control.secondary.exchange import Primary
 from trunkline.control.secondary.fetch import retransfer
 from trunkline.control.secondary.follow import MAX_REFRESH, PROBLEM, SecondaryZones
 from trunkline.documents.document import Document
-from trunkline.documents.token import Role
+from trunkline.documents.role import Role
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError, NotFound
 from trunkline.results.security import Holder

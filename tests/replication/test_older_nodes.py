@@ -17,8 +17,8 @@ from trunkline.control.roles import Principal
 from trunkline.documents.document import Document, Part
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.node_documents import ClusterNode, NodeSchema
+from trunkline.documents.role import Role
 from trunkline.documents.settings import Settings
-from trunkline.documents.token import Role
 from trunkline.replication.members import Members
 from trunkline.replication.membership import announce_schema, remove, withdraw_schemas
 from trunkline.replication.schema import (

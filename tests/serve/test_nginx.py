@@ -21,7 +21,7 @@ from tests.support.ports import free_port
 from tests.support.waiting import eventually
 from trunkline.api.router import PREFIX
 from trunkline.control.roles import REPLICAS
-from trunkline.documents.token import Role
+from trunkline.documents.role import Role
 
 EXAMPLE = Path(__file__).parents[2] / "packaging" / "nginx-agents.conf"
 

@@ -17,8 +17,8 @@ from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.node_documents import ActiveMember, LastGood, list_name
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.reading.read import read_texts
+from trunkline.documents.role import Role
 from trunkline.documents.settings import Settings
-from trunkline.documents.token import Role
 from trunkline.documents.warn import warn
 from trunkline.documents.zones.zone import Zone
 from trunkline.health.address_status import tasks_of

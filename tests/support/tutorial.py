@@ -9,7 +9,7 @@ from pathlib import Path
 from tests.support.processes import CLIENTS, MOBILE, SERVERS, TELECOM, UNICOM, Node, Server
 from tests.support.waiting import eventually
 from trunkline.client.line_table import run_job
-from trunkline.documents.kinds import OPERATIONS
+from trunkline.documents.kind_names import OPERATIONS
 from trunkline.documents.reading.read import read_texts
 from trunkline.results.line_table import JobStatus
 from trunkline.results.status import AddressStatus

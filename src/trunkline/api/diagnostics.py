@@ -25,7 +25,8 @@ from trunkline.control.object_status import STATUSES
 from trunkline.control.roles import VIEWERS, Principal
 from trunkline.documents.config import Key
 from trunkline.documents.document import Document
-from trunkline.documents.kinds import KINDS, SECTION_OF
+from trunkline.documents.kind_names import SECTION_OF
+from trunkline.documents.kinds import KINDS
 from trunkline.documents.line import CustomLine
 from trunkline.errors import DocumentError, NotReady, Problem
 from trunkline.lines.catalogue import ALIASES, DEFAULT, Category, Line, catalogue

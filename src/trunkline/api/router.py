@@ -18,7 +18,7 @@ from trunkline.api.access import Caller
 from trunkline.api.errors import ERROR_RESPONSES
 from trunkline.control.roles import ADMINS, refusal
 from trunkline.documents.reading.read import suggest_similar
-from trunkline.documents.token import Role
+from trunkline.documents.role import Role
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
 

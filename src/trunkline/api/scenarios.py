@@ -18,7 +18,7 @@ from trunkline.control.documents.prepare import key_of, prepare
 from trunkline.control.documents.scenario import remaining_steps, set_up
 from trunkline.control.roles import VIEWERS
 from trunkline.documents.document import Document
-from trunkline.documents.kinds import SECTION_OF
+from trunkline.documents.kind_names import SECTION_OF
 from trunkline.results.documents import ApplyResult, Preset
 from trunkline.scenarios.presets import SCENARIOS, read_scenario
 from trunkline.scenarios.scenario import Scenario, schema_of

@@ -25,7 +25,7 @@ from trunkline.control.status import domains_by_zone, zone_status
 from trunkline.control.traffic import present_loads
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.document import Document
-from trunkline.documents.kinds import SECTION_OF
+from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.zones.zone import Zone

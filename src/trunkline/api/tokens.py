@@ -18,9 +18,9 @@ from trunkline.control.roles import ADMINS, ALL, VIEWERS, writers
 from trunkline.control.tokens import create_token, has_secret, list_tokens, new_secret, revoke_token
 from trunkline.documents.check import invisible_characters
 from trunkline.documents.document import Name, Part
-from trunkline.documents.kinds import SECTION_OF
+from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.reading.read import read_document
-from trunkline.documents.token import Role
+from trunkline.documents.role import Role
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
 from trunkline.results.security import Holder, MadeToken, Permissions, TokenInfo

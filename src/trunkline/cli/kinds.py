@@ -16,7 +16,8 @@ from trunkline.client import Client
 from trunkline.client.http import PAGE
 from trunkline.documents.access_domain import ANSWERS_WITH
 from trunkline.documents.dns_name import normalize_name
-from trunkline.documents.kinds import OPERATIONS, SECTION_OF, SECTIONS
+from trunkline.documents.kind_names import OPERATIONS, SECTION_OF
+from trunkline.documents.kinds import SECTIONS
 from trunkline.errors import NotFound, TrunklineError
 from trunkline.reasons.shell import shell_word
 

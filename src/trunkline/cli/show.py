@@ -21,7 +21,7 @@ from trunkline.cli.traffic import render_loads
 from trunkline.cli.watch import Watch, watch
 from trunkline.client import STATUS_TYPES, Client, Fetched, Json, StatusPage
 from trunkline.documents.failover_time import monitor_failover
-from trunkline.documents.kinds import SECTION_OF
+from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.errors import NotFound, NotReady
 from trunkline.reasons.reason import Reason

@@ -12,7 +12,7 @@ from trunkline.cli.errors import print_error
 from trunkline.cli.options import read_duration
 from trunkline.cli.output import format_time, state_text, table
 from trunkline.cli.session import Session, create_group
-from trunkline.documents.token import Role
+from trunkline.documents.role import Role
 from trunkline.errors import Conflict
 from trunkline.reasons.shell import shell_arguments
 from trunkline.results.security import Holder, TokenInfo

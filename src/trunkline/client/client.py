@@ -14,8 +14,8 @@ from trunkline.client.http import NOT_MODIFIED, Json, body_of, idempotency_key
 from trunkline.client.json_results import ResultList
 from trunkline.client.keywords import also_named
 from trunkline.client.older_problems import problems_of_older_node
-from trunkline.documents.kinds import SECTION_OF
-from trunkline.documents.token import Role
+from trunkline.documents.kind_names import SECTION_OF
+from trunkline.documents.role import Role
 from trunkline.errors import NotFound
 from trunkline.results.answers import Incidents, Traffic
 from trunkline.results.checks import AcceptedReports, CheckedTask, LocationStatus

@@ -15,7 +15,8 @@ from pydantic_core import to_json
 from trunkline.client.http import HttpConnection, Json, body_of
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.document import Document, Part
-from trunkline.documents.kinds import SECTION_OF, SECTIONS
+from trunkline.documents.kind_names import SECTION_OF
+from trunkline.documents.kinds import SECTIONS
 from trunkline.documents.reading.text_length import MAX_BODY
 from trunkline.errors import DocumentError, NotTrunkline, Problem
 from trunkline.reasons.reason import Reason

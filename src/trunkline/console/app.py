@@ -31,7 +31,7 @@ from trunkline.console.parts.formatting import OBJECT_PATHS, object_path
 from trunkline.console.parts.relative_time import DAY
 from trunkline.console.parts.widgets import Text
 from trunkline.console.search_dialog import Match, find, matching_documents
-from trunkline.documents.token import Role
+from trunkline.documents.role import Role
 from trunkline.errors import NotReady, TrunklineError, Unauthorized, Unreachable
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.security import Holder, Permissions

@@ -14,8 +14,9 @@ from trunkline.console.parts.markup import Markup, html_tag, join_markup, span
 from trunkline.console.parts.relative_time import format_time
 from trunkline.console.parts.state import DOWN_FOR_SOME, DRAINING, FORCED_DOWN, FORCED_UP, State, chip, state_of
 from trunkline.documents.contact_group import BAD
-from trunkline.documents.differences import FieldChange, body_changes, value_text
-from trunkline.documents.kinds import SECTION_OF
+from trunkline.documents.differences import body_changes, value_text
+from trunkline.documents.field_change import FieldChange
+from trunkline.documents.kind_names import SECTION_OF
 from trunkline.results.documents import HistoryEntry, RecordedChange
 from trunkline.results.logs import ChangedAnswers, LoggedAlert, LoggedDelivery, LoggedMoment, LoggedStatus
 

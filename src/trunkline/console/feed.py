@@ -22,7 +22,7 @@ from trunkline.client import Client, Json, Rows
 from trunkline.console.console_state import ConsoleState, stored_documents
 from trunkline.console.pacing import CpuIdle, Pacing
 from trunkline.console.readers import Meter, NodeReader, RecentActivityReader
-from trunkline.documents.kinds import SECTION_OF
+from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.line import CustomLine
 from trunkline.errors import Forbidden, NotFound, TrunklineError, Unauthorized
 from trunkline.reasons.reason import Reason, reason_of

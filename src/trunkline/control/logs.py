@@ -11,9 +11,10 @@ from typing import Any, NamedTuple, TypeVar
 from pydantic import TypeAdapter
 
 from trunkline.control.roles import readers, reads_secrets
-from trunkline.documents.kinds import KINDS, SECTION_OF
+from trunkline.documents.kind_names import SECTION_OF
+from trunkline.documents.kinds import KINDS
+from trunkline.documents.role import Role
 from trunkline.documents.secrets import body_without_private_key, body_without_secrets
-from trunkline.documents.token import Role
 from trunkline.node.moments import moment_entry
 from trunkline.node.node import Node
 from trunkline.node.publisher import MAX_CHANGES

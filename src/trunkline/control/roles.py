@@ -8,13 +8,13 @@ from dataclasses import dataclass
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Key
 from trunkline.documents.index import in_order
-from trunkline.documents.kinds import OPERATIONS, SECTION_OF
+from trunkline.documents.kind_names import OPERATIONS, SECTION_OF
 from trunkline.documents.line import CustomLine
 from trunkline.documents.monitors.monitor import Location, Monitor
 from trunkline.documents.node_documents import BrakeRelease
 from trunkline.documents.pool import Address, Pool
+from trunkline.documents.role import Role
 from trunkline.documents.settings import Settings
-from trunkline.documents.token import Role
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Forbidden

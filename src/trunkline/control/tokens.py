@@ -13,7 +13,8 @@ from trunkline.control.documents.apply import require_document
 from trunkline.control.documents.change import Change, Draft
 from trunkline.control.roles import Principal
 from trunkline.documents.config import Config
-from trunkline.documents.token import Role, Token
+from trunkline.documents.role import Role
+from trunkline.documents.token import Token
 from trunkline.errors import Conflict, StillReferenced, StoreUnreadable, Unauthorized
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason

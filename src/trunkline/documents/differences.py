@@ -7,13 +7,13 @@ If a secret changes, the difference says so, but shows neither value.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
 from typing import Any
 
 from pydantic import ValidationError
 from pydantic_core import to_jsonable_python
 
 from trunkline.documents.document import Document, Part
+from trunkline.documents.field_change import FieldChange
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.reading.secret_values import HIDDEN
 from trunkline.documents.reference import Share
@@ -22,15 +22,6 @@ from trunkline.documents.zones.zone import RECORD_FIELDS, RecordSet, Zone, chang
 
 NAME_FIELDS = ("pool", "address", "monitor", "title")
 """Fields that identify the members of lists. A member that has none of these fields is identified by its position."""
-
-
-@dataclass(frozen=True, slots=True)
-class FieldChange:
-    """`before` is None if the field or list member is new, `after` is None if it was removed."""
-
-    field: str
-    before: Any
-    after: Any
 
 
 def field_changes(before: Document, after: Document) -> tuple[FieldChange, ...]:

@@ -8,6 +8,7 @@ from trunkline.documents import node_documents
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
+from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.line import CustomLine
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.monitors.monitor import Location, Monitor
@@ -18,31 +19,19 @@ from trunkline.documents.token import Token
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.zone import Zone
 
-SECTIONS: Mapping[str, type[Document]] = {
-    "zones": Zone,
-    "monitors": Monitor,
-    "addresses": Address,
-    "pools": Pool,
-    "access_domains": AccessDomain,
-    "lines": CustomLine,
-    "overrides": Override,
-    "maintenance": Maintenance,
-    "silences": Silence,
-    "places": Location,
-    "contact_groups": ContactGroup,
-    "settings": Settings,
-}
-"""Section name in files and API paths → class of its documents, in the order of exported files."""
-
-OPERATIONS = (Override.kind, Maintenance.kind, Silence.kind)
-"""The kinds with which operators act on the address of the same name for a time. They are not configuration: a rollback
-and `apply --prune` leave them alone, and they do not wait for a staged rollout."""
-
-OPTIONAL_SECTIONS = ("maintenance", "silences")
-"""The sections that an export leaves out while they are empty, because earlier releases refuse unknown sections."""
-
 _MODELS: tuple[type[Document], ...] = (
-    *SECTIONS.values(),
+    Zone,
+    Monitor,
+    Address,
+    Pool,
+    AccessDomain,
+    CustomLine,
+    Override,
+    Maintenance,
+    Silence,
+    Location,
+    ContactGroup,
+    Settings,
     Token,
     node_documents.ActiveMember,
     node_documents.Ranking,
@@ -62,4 +51,8 @@ _MODELS: tuple[type[Document], ...] = (
 KINDS: Mapping[str, type[Document]] = {model.kind: model for model in _MODELS}
 """Every kind in a store. Tokens and documents that nodes write have no section in files."""
 
-SECTION_OF: Mapping[str, str] = {model.kind: section for section, model in SECTIONS.items()}
+SECTIONS: Mapping[str, type[Document]] = {section: KINDS[kind] for kind, section in SECTION_OF.items()}
+"""Section name in files and API paths → class of its documents, in the order of exported files."""
+
+OPTIONAL_SECTIONS = ("maintenance", "silences")
+"""The sections that an export leaves out while they are empty, because earlier releases refuse unknown sections."""

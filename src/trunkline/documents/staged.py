@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from trunkline.documents.config import Config, Key, differences
-from trunkline.documents.kinds import OPERATIONS, SECTION_OF
+from trunkline.documents.kind_names import OPERATIONS, SECTION_OF
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.node_documents import ActiveMember, KeptSerial, LastGood, Ranking, ZoneDeletion
 from trunkline.documents.pool import Override

@@ -2,22 +2,12 @@
 
 from __future__ import annotations
 
-from enum import StrEnum
 from typing import ClassVar
 
 from pydantic import Field
 
 from trunkline.documents.document import Document
-
-
-class Role(StrEnum):
-    """What a token allows."""
-
-    VIEWER = "viewer"
-    OPERATOR = "operator"
-    AGENT = "agent"
-    REPLICA = "replica"
-    ADMIN = "admin"
+from trunkline.documents.role import Role
 
 
 class Token(Document):

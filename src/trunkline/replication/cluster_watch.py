@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterable, Sequence
 from contextlib import suppress
 
 from trunkline.control.roles import Principal
-from trunkline.documents.token import Role
+from trunkline.documents.role import Role
 from trunkline.errors import TrunklineError
 from trunkline.node.node import Node
 from trunkline.node.problems import CLOCKS, ROLLOUT

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from trunkline.documents.document import Document
-from trunkline.documents.kinds import SECTION_OF
+from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.node_documents import NodeSchema
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Problem

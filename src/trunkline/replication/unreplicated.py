@@ -11,7 +11,7 @@ from contextlib import suppress
 from datetime import UTC, datetime
 from pathlib import Path
 
-from trunkline.documents.kinds import SECTION_OF
+from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.token import Token
 from trunkline.errors import Conflict
 from trunkline.reasons.reason import Reason

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import Any
 
-from trunkline.documents.differences import FieldChange
+from trunkline.documents.field_change import FieldChange
 from trunkline.errors import Problem
 from trunkline.reasons.reason import Reason
 from trunkline.results.answers import AnswerChange

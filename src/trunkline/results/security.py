@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from trunkline.documents.token import Role
+from trunkline.documents.role import Role
 from trunkline.reasons.reason import Reason
 
 

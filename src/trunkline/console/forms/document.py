@@ -11,7 +11,7 @@ from trunkline.console.page import PageContext
 from trunkline.console.parts.fields import Fields, fill_in
 from trunkline.console.previews.confirm import confirm_by_name, confirm_write
 from trunkline.documents.document import Document
-from trunkline.documents.kinds import SECTION_OF
+from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.reading.read import read_data
 
 Inputs = Callable[[Fields, D], Callable[[], Json]]

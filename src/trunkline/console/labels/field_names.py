@@ -12,7 +12,8 @@ from trunkline.console.labels.layout import LAYOUTS, Field
 from trunkline.console.locale_zh.fields import FIELDS
 from trunkline.console.parts.formatting import policy_name
 from trunkline.console.parts.state import BY_CODE
-from trunkline.documents.differences import FieldChange, change_text
+from trunkline.documents.differences import change_text
+from trunkline.documents.field_change import FieldChange
 from trunkline.documents.reading.secret_values import HIDDEN
 
 FIELDS_WITH_FREE_KEYS = ("headers", "header_env")

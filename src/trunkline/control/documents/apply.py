@@ -15,7 +15,7 @@ from trunkline.control.roles import name_documents
 from trunkline.documents.config import Config, Key
 from trunkline.documents.dns_name import normalize_name, parse_name
 from trunkline.documents.document import Document
-from trunkline.documents.kinds import OPERATIONS, SECTION_OF
+from trunkline.documents.kind_names import OPERATIONS, SECTION_OF
 from trunkline.documents.pool import Address, Override
 from trunkline.documents.secrets import with_stored_secrets
 from trunkline.documents.silence import Silence

@@ -25,7 +25,7 @@ from trunkline.control.documents.warnings import find_warnings, warn_of_unresolv
 from trunkline.control.roles import Principal, authorise
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
-from trunkline.documents.kinds import OPERATIONS
+from trunkline.documents.kind_names import OPERATIONS
 from trunkline.documents.line import CustomLine
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.pool import Address, Override, Pool

@@ -13,7 +13,8 @@ from trunkline.control.documents.prepare import key_of
 from trunkline.control.documents.submit import wait_for_unknown_revision
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
-from trunkline.documents.kinds import KINDS, SECTION_OF
+from trunkline.documents.kind_names import SECTION_OF
+from trunkline.documents.kinds import KINDS
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.pool import Override
 from trunkline.documents.reading.read import read_document

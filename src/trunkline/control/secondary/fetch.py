@@ -13,7 +13,7 @@ from trunkline.control.roles import Principal
 from trunkline.control.secondary.exchange import Primary, TransferFailed, serial_at, transfer
 from trunkline.control.secondary.sources import Sources
 from trunkline.documents.config import Config
-from trunkline.documents.token import Role
+from trunkline.documents.role import Role
 from trunkline.documents.zones.secondary_zone import with_records
 from trunkline.documents.zones.serial import is_newer
 from trunkline.documents.zones.zone import RecordSet, Zone
