@@ -79,7 +79,16 @@ class Zones:
             if not by_zone[zone]:
                 remedy = "if the node has this zone, delete it under `zones`, or `apply` removes its records"
                 self.conversion.note(zone, f"has no records in the export: {remedy}")
-            yield {"name": zone, "records": [*self._name_servers(zone, nameservers), *by_zone[zone]]}
+            record_sets = [*self._name_servers(zone, nameservers), *by_zone[zone]]
+            yield {"name": zone, "records": [*record_sets, *self._delegations(zone, nameservers)]}
+
+    def _delegations(self, zone: str, nameservers: Sequence[str]) -> Iterator[Body]:
+        """The NS records for the child zones that are imported together with a zone."""
+        for child in sorted(self.names):
+            if child.endswith(f".{zone}") and self.zone_of(child.partition(".")[2]) == zone:
+                exported = self.records.get((child, "NS"), RecordSet(None, {f"ns1.{child}.": None}))
+                data = [f"{server}." for server in nameservers] or list(exported.data)
+                yield {"name": child.removesuffix(f".{zone}"), "type": "NS", "data": data}
 
     def _name_servers(self, zone: str, nameservers: Sequence[str]) -> list[Body]:
         """The NS records that must be added at the apex."""
