@@ -15,6 +15,7 @@ from trunkline.documents.endpoint import endpoint_type
 from trunkline.health.address_status import address_status
 from trunkline.health.availability import Availability, pool_status
 from trunkline.health.observation import Task
+from trunkline.health.resolution import HostResult, Resolution, Resolutions
 from trunkline.health.tally import Verdict
 from trunkline.lines.catalogue import chain
 from trunkline.providers.command import default_check, read_export
@@ -27,6 +28,7 @@ from trunkline.steering.choose import choose, configured_lines
 
 UP = Verdict(TaskState.OK, text("connected"))
 DOWN = Verdict(TaskState.ALERT, text("connection refused"))
+RESOLVED = Resolution((("default", HostResult(("203.0.113.1",), 60)),))
 NO_ANSWER = {frozenset(): 1.0}
 
 
@@ -107,7 +109,7 @@ class Imported:
         return [code for _, code in sorted(matching)]
 
     def _availability(self, domain, is_up):
-        """A flattened host counts as one server."""
+        """A flattened host counts as one server, and resolves."""
         config = self.config
         pools = [config.pools[reference.pool] for reference in domain.pools]
         statuses = {}
@@ -120,7 +122,9 @@ class Imported:
                 is_passing = is_up(reference.endpoint or address.endpoint, port, monitor)
                 verdicts[Task(name, monitor.name, port)] = UP if is_passing else DOWN
             statuses[name] = address_status(address.model_copy(update={"flatten": False}), config, verdicts)
-        return Availability(statuses, {pool.name: pool_status(pool, config, statuses) for pool in pools})
+        pool_statuses = {pool.name: pool_status(pool, config, statuses) for pool in pools}
+        hosts = [host for address in config.flattened.values() for host in config.hosts_of(address)]
+        return Availability(statuses, pool_statuses, Resolutions(dict.fromkeys(hosts, RESOLVED)))
 
 
 def _pool_answers(pool):

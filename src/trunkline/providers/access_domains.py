@@ -146,25 +146,28 @@ class AccessDomainWriter:
         if server.flattened_to:
             body["flatten"] = True
         if checks := server.checks or self._default_checks:
-            body["monitors"] = list(self._monitor_references(server.endpoint, checks))
+            body["monitors"] = list(self._monitor_references(server, checks))
         if len(server.checks) > 1 and server.judgement != "any_ok":
             body["judgement"] = server.judgement
         return self._add("addresses", server.name or server.endpoint, body)
 
-    def _monitor_references(self, endpoint: str, checks: Sequence[Check]) -> Iterator[Body | str]:
-        """An address can have a monitor only once for each port. So it is copied for checks of further endpoints."""
+    def _monitor_references(self, server: Server, checks: Sequence[Check]) -> Iterator[Body | str]:
+        """An address can have a monitor only once for each port. So it is copied for checks of further endpoints.
+
+        A flattened host keeps a check of its own name: without an endpoint, each of its IP addresses would be checked.
+        """
         tasks: set[tuple[str, int | None]] = set()
         for check in dict.fromkeys(checks):
             monitor = check.monitor
             label = monitor.pop("name")
             task = (generated_name(label, monitor), check.port or monitor.get("port"))
             if task in tasks:
-                monitor["remark"] = f"for {check.endpoint or endpoint}"
+                monitor["remark"] = f"for {check.endpoint or server.endpoint}"
             tasks.add(task)
             reference: Body = {"monitor": self._add("monitors", label, monitor)}
             if check.port:
                 reference["port"] = check.port
-            if check.endpoint not in ("", endpoint):
+            if check.endpoint and (check.endpoint != server.endpoint or server.flattened_to):
                 reference["endpoint"] = check.endpoint
             yield reference if len(reference) > 1 else reference["monitor"]
 
