@@ -21,61 +21,93 @@ zones:
     data: [d111111abcdef8.cloudfront.net.]
 
 monitors:
-- {name: https app.example.com 443 health-7f8bccbb, protocol: https, interval: 10.0, evaluation_count: 3,
-  port: 443, host: app.example.com, path: /health, status_threshold: 400, body_text: ok}
+- name: https app.example.com 443 health-064dc0f3
+  protocol: https
+  interval: 10.0
+  timeout: 8.0
+  evaluation_count: 3
+  recovery_count: 3
+  failure_rate: 82
+  port: 443
+  host: app.example.com
+  path: /health
+  status_codes: [200-399]
+  body_text: ok
+- name: http 80-95fa23e2
+  protocol: http
+  interval: 30.0
+  timeout: 6.0
+  evaluation_count: 3
+  recovery_count: 3
+  failure_rate: 82
+  port: 80
+  status_codes: [200-399]
+- name: http 80-44ad21da
+  protocol: http
+  ip_version: IPv4
+  interval: 30.0
+  timeout: 6.0
+  evaluation_count: 3
+  recovery_count: 3
+  failure_rate: 82
+  port: 80
+  status_codes: [200-399]
+- {name: tcp 5432-527e55db, protocol: tcp, interval: 30.0, timeout: 10.0, evaluation_count: 3, recovery_count: 3,
+  failure_rate: 82, port: 5432}
 
 addresses:
-- {name: 192.0.2.1-a7e3f2a8, endpoint: 192.0.2.1}
-- {name: 192.0.2.2-b3cc46bc, endpoint: 192.0.2.2}
 - {name: 198.51.100.1-3e8fd276, endpoint: 198.51.100.1}
 - {name: 198.51.100.2-4e1073d2, endpoint: 198.51.100.2}
-- name: 192.0.2.3-73843314
+- {name: 192.0.2.1-a7e3f2a8, endpoint: 192.0.2.1}
+- {name: 192.0.2.2-b3cc46bc, endpoint: 192.0.2.2}
+- name: 192.0.2.3-2a153803
   endpoint: 192.0.2.3
-  monitors: [https app.example.com 443 health-7f8bccbb]
+  monitors: [https app.example.com 443 health-064dc0f3]
 - {name: 198.51.100.3-1e074d01, endpoint: 198.51.100.3}
 - {name: 192.0.2.4-8e011e64, endpoint: 192.0.2.4}
 - {name: 198.51.100.4-dcd62d10, endpoint: 198.51.100.4}
-- name: 192.0.2.6-d23bb231
+- name: 192.0.2.6-40ee1c7d
   endpoint: 192.0.2.6
-  monitors: [https app.example.com 443 health-7f8bccbb]
-- name: 192.0.2.7-425aee74
+  monitors: [http 80-95fa23e2]
+- name: 192.0.2.7-bba8f750
   endpoint: 192.0.2.7
-  monitors: [https app.example.com 443 health-7f8bccbb]
+  judgement: all_ok
+  monitors:
+  - {monitor: http 80-44ad21da, endpoint: seven.example.net}
+  - {monitor: tcp 5432-527e55db, endpoint: 192.0.2.99}
 - {name: 192.0.2.8-848400f6, endpoint: 192.0.2.8}
 - {name: 198.51.100.8-f236e80b, endpoint: 198.51.100.8}
-- {name: 10.0.0.40-378f2a1d, endpoint: 10.0.0.40}
 - {name: 192.0.2.40-030156cd, endpoint: 192.0.2.40}
+- {name: 10.0.0.40-378f2a1d, endpoint: 10.0.0.40}
 - {name: dualstack.web-1.us-east-1.elb.amazonaws.com-094fdf92, endpoint: dualstack.web-1.us-east-1.elb.amazonaws.com,
   flatten: true}
 
 pools:
+- name: 198.51.100.1, 198.51.100.2-3d9739af
+  addresses: [198.51.100.1-3e8fd276, 198.51.100.2-4e1073d2]
 - name: 192.0.2.1-e36fc9f5
   addresses: [192.0.2.1-a7e3f2a8]
 - name: 192.0.2.2-865d58b1
   addresses: [192.0.2.2-b3cc46bc]
-- name: 198.51.100.1, 198.51.100.2-3d9739af
-  addresses: [198.51.100.1-3e8fd276, 198.51.100.2-4e1073d2]
-- name: 192.0.2.3-9f553aa7
-  addresses: [192.0.2.3-73843314]
+- name: 192.0.2.3-ab3a7f16
+  addresses: [192.0.2.3-2a153803]
 - name: 198.51.100.3-b2eed7de
   addresses: [198.51.100.3-1e074d01]
-- name: 192.0.2.4-14edc5c9
-  addresses: [192.0.2.4-8e011e64]
-- name: 198.51.100.4-19f62dcf
-  addresses: [198.51.100.4-dcd62d10]
-- name: 192.0.2.6, 192.0.2.7-699e8b83
-  addresses: [192.0.2.6-d23bb231, 192.0.2.7-425aee74]
+- name: 192.0.2.4, 198.51.100.4-f010358b
+  policy: weight
+  addresses:
+  - 192.0.2.4-8e011e64
+  - {address: 198.51.100.4-dcd62d10, weight: 24}
+- name: 192.0.2.6, 192.0.2.7-ac9134a1
+  addresses: [192.0.2.6-40ee1c7d, 192.0.2.7-bba8f750]
 - name: 192.0.2.8-e8fcb65a
   addresses: [192.0.2.8-848400f6]
 - name: 198.51.100.8-d76cbce1
   addresses: [198.51.100.8-f236e80b]
-- name: 192.0.2.3, 198.51.100.3-db561428
-  policy: sequence
-  addresses: [192.0.2.3-73843314, 198.51.100.3-1e074d01]
-- name: 10.0.0.40-70c43cf1
-  addresses: [10.0.0.40-378f2a1d]
 - name: 192.0.2.40-328fefac
   addresses: [192.0.2.40-030156cd]
+- name: 10.0.0.40-70c43cf1
+  addresses: [10.0.0.40-378f2a1d]
 - name: dualstack.web-1.us-east-1.elb.amazonaws.com IPv4-dc367a4b
   addresses: [dualstack.web-1.us-east-1.elb.amazonaws.com-094fdf92]
 
@@ -84,59 +116,67 @@ access_domains:
   enabled: true
   policy: source_nearest
   pools:
+  - pool: 198.51.100.1, 198.51.100.2-3d9739af
+    lines: [default, os_asia_cy, os_asia_tl, os_asia_tr]
   - pool: 192.0.2.1-e36fc9f5
-    lines: [os_asia, internal]
+    lines: [internal, os_asia]
   - pool: 192.0.2.2-865d58b1
     lines: [os_asia_jp]
-  - pool: 198.51.100.1, 198.51.100.2-3d9739af
-    lines: [default]
 - name: app.example.com
   enabled: true
   policy: sequence
-  pools: [192.0.2.3-9f553aa7, 198.51.100.3-b2eed7de]
+  all_down: as_if_up
+  pools: [192.0.2.3-ab3a7f16, 198.51.100.3-b2eed7de]
 - name: api.example.com
   enabled: true
-  policy: weight
-  pools:
-  - 192.0.2.4-14edc5c9
-  - {pool: 198.51.100.4-19f62dcf, weight: 24}
+  policy: sequence
+  pools: ['192.0.2.4, 198.51.100.4-f010358b']
 - name: many.example.com
   enabled: true
-  pools: ['192.0.2.6, 192.0.2.7-699e8b83']
+  policy: sequence
+  all_down: as_if_up
+  pools: ['192.0.2.6, 192.0.2.7-ac9134a1']
 - name: near.example.com
   enabled: true
   policy: source_nearest
+  all_down: as_if_up
   pools:
   - pool: 192.0.2.8-e8fcb65a
-    lines: [os_asia, default]
+    lines: [default, internal, os_asia, os_oceanica, os_asia_jp]
   - pool: 198.51.100.8-d76cbce1
-    lines: [os_euro]
+    lines: [default, internal, os_asia, os_oceanica, os_asia_jp, os_africa, os_euro, os_namerica, os_samerica,
+      os_euro_de]
 - name: alias.example.com
   enabled: true
-  pools: ['192.0.2.3, 198.51.100.3-db561428']
+  policy: sequence
+  all_down: as_if_up
+  pools: [192.0.2.3-ab3a7f16, 198.51.100.3-b2eed7de]
 - name: office.example.com
   enabled: true
   policy: source_nearest
   pools:
-  - pool: 10.0.0.40-70c43cf1
-    lines: [cidr-head-office]
   - pool: 192.0.2.40-328fefac
     lines: [default]
+  - pool: 10.0.0.40-70c43cf1
+    lines: [head-office-7bb6dd48]
 - name: example.com
   enabled: true
   policy: sequence
   pools: [dualstack.web-1.us-east-1.elb.amazonaws.com IPv4-dc367a4b]
 
 lines:
-- name: cidr-head-office
+- name: head-office-7bb6dd48
   title: Head Office
   networks: [10.0.0.0/22, '2001:db8:10::/48']
 
 # Messages:
-# 10 names read: 10 answer the same, 0 differ
-# written: 5 record sets, 8 access domains, 6 lines
+# 10 names read: 8 answer the same, 2 differ
+# written: 5 record sets, 8 access domains, 14 lines
+# differences:
+#   www.example.com  record set www.example.com A california is left out, because trunkline has no line for US-CA; its clients get the answer of the wider place, unless you add a custom line with their networks
+#   near.example.com  latency routing became lines: clients get the regions in their own country, or else the one nearest to their continent; check the lines, or use the policy fastest
+#   near.example.com  health check check-6 follows a CloudWatch alarm, so after the import its servers always count as up; give its addresses a monitor, or switch them with `trunkline override`
 # notes:
-#   www.example.com  has an answer for US-CA alone, which is not a line in trunkline: left out
-#   api.example.com  a record set has the weight 0, which is used only if all others fail: left out
-#   near.example.com  is answered by latency or distance: after the import by continent, others get the first
+#   api.example.com  A 198.51.100.5 is left out, because no client gets it in any state of health
+#   health checks  run at your nodes and agents instead of the chosen AWS regions
 #   example.com  its NS record is ns-1.awsdns-01.org.: name your own name servers with --nameserver

@@ -1,0 +1,108 @@
+"""The locations of CIDR collections, for IP-based routing."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from ipaddress import IPv4Network, IPv6Network, ip_network
+
+from trunkline.providers.conversion import Conversion
+from trunkline.providers.export import refused
+from trunkline.providers.route53.pages import EXPORT_BLOCKS, Page
+from trunkline.providers.settings import Unusable
+
+Network = IPv4Network | IPv6Network
+
+WITH_COLLECTION_ID = "--query \"{CollectionId: 'ID', CidrBlocks: CidrBlocks}\""
+
+
+@dataclass(frozen=True, slots=True)
+class Location:
+    """Named networks. `inner` are the other locations of its collection that have a network within one of them."""
+
+    name: str
+    networks: frozenset[Network]
+    inner: frozenset[str]
+
+
+@dataclass(slots=True)
+class _Collection:
+    """`id` is empty unless the operator has added it: the response of list-cidr-blocks does not have it."""
+
+    id: str
+    networks: dict[str, set[Network]] = field(default_factory=lambda: defaultdict(set))
+
+    def locations(self) -> dict[str, Location]:
+        owners = {network: name for name, networks in self.networks.items() for network in networks}
+        inner: dict[str, set[str]] = defaultdict(set)
+        for network, name in owners.items():
+            for wider in _supernets(network):
+                if owners.get(wider, name) != name:
+                    inner[owners[wider]].add(name)
+        return {
+            name: Location(name, frozenset(blocks), frozenset(inner[name])) for name, blocks in self.networks.items()
+        }
+
+
+class Collections:
+    """The CIDR collections of an export. One without an id is recognized by the names of its locations."""
+
+    def __init__(self, pages: Sequence[Page], record_pages: Sequence[Page], conversion: Conversion) -> None:
+        self._locations = [(collection.id, collection.locations()) for collection in _collections(pages, conversion)]
+        self._ids_by_location: dict[str, set[str]] = defaultdict(set)
+        exported_ids = {collection_id for collection_id, _ in self._locations}
+        for routing in (entry.peek("CidrRoutingConfig") for page in record_pages for entry in page.entries):
+            if isinstance(routing, Mapping) and str(routing.get("CollectionId")) not in exported_ids:
+                self._ids_by_location[str(routing.get("LocationName"))].add(str(routing.get("CollectionId")))
+
+    def location(self, collection_id: str, name: str) -> Location:
+        """Raises Unusable if the export does not have the location, or does not say which one is meant."""
+        by_id = [locations for exported_id, locations in self._locations if exported_id == collection_id]
+        without_id = [locations for exported_id, locations in self._locations if not exported_id]
+        candidates = {locations[name] for locations in by_id or without_id if name in locations}
+        if not candidates:
+            raise Unusable("its networks are not in the export", f"add the output of `{EXPORT_BLOCKS}`")
+        if len(candidates) > 1 or (not by_id and len(self._ids_by_location[name]) > 1):
+            raise Unusable("several collections have it", f"export each with {WITH_COLLECTION_ID}")
+        return candidates.pop()
+
+
+def networks_by_locations(locations: Iterable[Location]) -> dict[tuple[Location, ...], list[Network]]:
+    """The networks of the locations, grouped by all locations that contain them, the narrowest first."""
+    owners: dict[Network, list[Location]] = defaultdict(list)
+    for location in locations:
+        for network in location.networks:
+            owners[network].append(location)
+    grouped: dict[tuple[Location, ...], list[Network]] = defaultdict(list)
+    for network in sorted(owners, key=str):
+        containing = dict.fromkeys(location for wider in _supernets(network) for location in owners.get(wider, ()))
+        grouped[tuple(containing)].append(network)
+    return grouped
+
+
+def _collections(pages: Sequence[Page], conversion: Conversion) -> list[_Collection]:
+    """Pages do not say to which list they belong, so those of several lists cannot be joined."""
+    is_paged = any(page.is_truncated for page in pages)
+    last_pages = [page for page in pages if not page.is_truncated]
+    if is_paged and len(last_pages) > 1:
+        cause = "the pages of several CIDR collections cannot be separated"
+        raise refused(last_pages[0].file, cause, f"get all pages of each at once: {EXPORT_BLOCKS}")
+    if is_paged:
+        difference = "networks may be missing, because the pages of CIDR blocks do not show whether one is missing"
+        conversion.differs(pages[0].file.name, difference, f"get all pages at once: {EXPORT_BLOCKS}")
+    collections = []
+    for pages_of_list in [pages] if is_paged else [[page] for page in pages]:
+        ids = [page.response.text("CollectionId", "") for page in pages_of_list]
+        collection = _Collection(max(ids))
+        for entry in (entry for page in pages_of_list for entry in page.entries):
+            with conversion.reading_object(entry.label):
+                network = ip_network(entry.text("CidrBlock"), strict=False)
+                collection.networks[entry.text("LocationName")].add(network)
+        collections.append(collection)
+    return collections
+
+
+def _supernets(network: Network) -> Iterator[Network]:
+    """The network itself and all that contain it, the narrowest first."""
+    return (network.supernet(new_prefix=length) for length in range(network.prefixlen, -1, -1))
