@@ -124,9 +124,9 @@ def _take_pictures_of_docs(browser: Browser, language: str) -> None:
             _save(page.locator(".dialog").screenshot(animations="disabled"), f"preview{suffix}")
             setup.signal_server("unicom", signal.SIGSTOP)
             _open(page, url, "/")
-            expect(page.locator(".incident-list > li")).to_contain_text(t("Down"), timeout=30_000)
+            expect(page.locator(".problem-list > li")).to_contain_text(t("Failed over"), timeout=30_000)
             time.sleep(WARM_UP_SECONDS / 4)
-            _save(_down_to(page, "section:has(table.domains)"), f"home{suffix}")
+            _save(_down_to(page, "section:has(.chart-plot)"), f"home{suffix}")
             with visit("phone", "light") as phone:
                 _open(phone, url, "/")
                 time.sleep(WARM_UP_SECONDS / 4)

@@ -10,15 +10,16 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from ipaddress import IPv4Network, IPv6Network
 from itertools import chain
+from threading import Lock
 from typing import NamedTuple
 
 from trunkline import _engine
 from trunkline.documents.line_names import lines_in
 from trunkline.snapshot.format import encode, split_frames
-from trunkline.snapshot.snapshot import Change
+from trunkline.snapshot.snapshot import Change, ServerOptions
 
 TRANSPORTS = ("udp", "tcp")
 
@@ -229,13 +230,34 @@ class Engine:
         """
         self._reported: dict[tuple[str, str], int] = {}
         """By transport and code: the last count that `counters` returned."""
+        self.default_sampling = 0
+        """One of this many queries is sampled while the snapshot has no query log; 0 for none."""
+        self._server_options: ServerOptions | None = None
+        self._publishing = Lock()
 
     def publish(self, change: Change, *, whole: bool = False) -> None:
         """Apply a change to the current snapshot, or with `whole` to an empty snapshot, and publish the result.
 
         If this raises `SnapshotUnreadable`, nothing changes. Each query is answered from a single snapshot.
         """
-        self._native.publish(encode(change), whole)
+        if change.server_options is None:
+            self._native.publish(encode(change), whole)
+            return
+        with self._publishing:
+            options = self._with_sampling(change.server_options)
+            self._native.publish(encode(replace(change, server_options=options)), whole)
+            self._server_options = change.server_options
+
+    def sample_by_default(self, one_in: int) -> None:
+        """Sets `default_sampling`. It has no effect on a saved snapshot until `publish` has sent server options."""
+        with self._publishing:
+            self.default_sampling = one_in
+            if self._server_options:
+                change = Change(server_options=self._with_sampling(self._server_options))
+                self._native.publish(encode(change), False)
+
+    def _with_sampling(self, options: ServerOptions) -> ServerOptions:
+        return replace(options, query_log=options.query_log or self.default_sampling)
 
     def publish_bytes(self, encoded: bytes) -> None:
         """Publish a saved snapshot with the changes that are appended to it.

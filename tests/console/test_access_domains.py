@@ -9,11 +9,13 @@ from playwright.sync_api import Page, expect
 
 from tests.console.conftest import Open
 from tests.console.console_server import READY, TutorialConsole
+from tests.console.steps import card
 from tests.console.translated_steps import CLIENT, agree, button, in_both_languages, preview
 from tests.support.given import address, domain, pool, zone
 from tests.support.processes import CLIENTS, MOBILE, TELECOM, UNICOM
 from trunkline.client import Client
 from trunkline.console.i18n import Translator
+from trunkline.reasons.reason import Reason
 from trunkline.results.status import DomainStatus
 
 EN = Translator()
@@ -199,4 +201,7 @@ def test_a_cname_to_a_missing_name_is_down(open_page: Open, console: TutorialCon
     expect(row.locator(".chip")).to_contain_text(t("Down"))
     expect(row).to_contain_text({"en": "gone.example.net does not exist", "zh": "不存在 gone.example.net"}[t.language])
     console.go(page, "/")
-    expect(page.locator(".incidents")).to_contain_text("NXDOMAIN")
+    expect(page.locator(".problems")).to_contain_text("NXDOMAIN")
+    expect(page.locator(".problems h2")).to_contain_text(t.reason(Reason("name_is_down", name="www.example.net")))
+    console.go(page, "/domains/www.example.net/A")
+    expect(card(page, t("Lines"), t("Everyone"))).to_contain_text(t("All down"))

@@ -81,10 +81,9 @@ def test_a_server_with_one_failing_monitor_is_on_home_and_its_form_can_take_it_o
         ]
     )
     client.patch("address", "server-unicom", {"monitors": ["port", "shop"]})
-    problem = visit("/").locator(".incident-list > li")
-    expect(problem).to_contain_text(re.compile(f"server-unicom.*{t('Degraded')}.*shop.*{t('at least one')}"))
-    expect(problem).to_contain_text({"en": "China Unicom still get ", "zh": "仍然解析到 "}[t.language] + UNICOM)
-    expect(problem.page.get_by_role("link", name="gtm.example.com", exact=True)).to_be_in_viewport()
+    problem = visit("/").locator(".problem-list > li")
+    expect(problem).to_contain_text(re.compile(f"{t('Failing server')}.*server-unicom.*shop.*{t('at least one')}"))
+    expect(problem).to_contain_text({"en": "still get ", "zh": "仍然解析到 "}[t.language] + "server-unicom")
     assert console.tutorial.node.answers()["unicom"] == {UNICOM}
     button(problem, t("Edit …")).click()
     form = problem.page.get_by_role("dialog")
@@ -99,7 +98,7 @@ def test_lists_and_the_search_find_what_rows_show(
     visit: Open, t: Translator, console: TutorialConsole, client: Client
 ) -> None:
     client.apply([domain("shop.example.com", ["Mobile"], policy="weight"), override("server-unicom", "drain")])
-    page = visit("/")
+    page = visit("/domains")
     gtm = ["gtm.example.com"]
     shop = ["shop.example.com"]
     for typed, names in (
@@ -112,7 +111,7 @@ def test_lists_and_the_search_find_what_rows_show(
         ("不可用的地址池：Unicom", gtm),
     ):
         page.get_by_label(t("Search"), exact=True).fill(typed)
-        expect(page.locator(".domains .name")).to_have_text(names)
+        expect(page.locator("tbody .name")).to_have_text(names)
     console.go(page, "/addresses")
     for typed, names in (("摘除", ["server-unicom"]), ("Up Telecom", ["server-telecom"]), ("Drain", ["server-unicom"])):
         page.get_by_label(t("Search"), exact=True).fill(typed)

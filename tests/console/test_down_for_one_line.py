@@ -52,10 +52,10 @@ def cut(console):
 def test_pages_say_for_whom_it_is_down(cut, open_page, locale, mobile, sentence):
     t = Translator(locale[:2])
     page = open_page("/", locale=locale)
-    problem = page.locator(".incident-list > li")
+    problem = page.locator(".problem-list > li")
     expect(problem).to_contain_text([sentence])
-    expect(problem).to_contain_text([t("Partly down")])
-    expect(problem).to_contain_text(["127.2.2.2"])
+    expect(problem).to_contain_text([t("Failed over")])
+    expect(problem.locator(".problem-summary")).to_contain_text([re.compile(f"{mobile}.*server-telecom")])
 
     page.goto("/addresses/server-mobile")
     rows = page.locator(".by-line tbody tr")

@@ -52,7 +52,7 @@ def test_home_and_events_count_the_same_access_domains(pages: tuple[Page, Page],
         expect(entry(page, "many names")).to_contain_text("n99.example.com/A")
         expect(entry(page, changed)).to_contain_text("n99.example.com/A")
         console.go(page, "/")
-        expect(page.locator(".incidents")).to_contain_text(affected)
+        expect(page.locator(".problems")).to_contain_text(affected)
         expect(page.locator(".recent")).to_contain_text(changed)
 
 

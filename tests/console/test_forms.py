@@ -114,7 +114,7 @@ def save(page: Page) -> None:
 def test_a_ttl_is_changed_with_three_clicks_and_input_survives_leaving_the_page(
     open_page: Open, console: TutorialConsole
 ) -> None:
-    page = open_page("/")
+    page = open_page("/domains")
     page.get_by_role("link", name="gtm.example.com").first.click()
     page.get_by_role("button", name="Edit", exact=True).click()
     page.get_by_label("TTL").fill("30")

@@ -19,8 +19,10 @@ def test_a_dead_server_is_one_problem_and_can_be_drained(open_page: Open, consol
     page = open_page("/")
     expect(page.get_by_text("No problems: everything in use is available.")).to_be_visible()
     console.tutorial.servers["unicom"].kill()
-    problems = page.locator(".incidents")
-    expect(problems.get_by_role("listitem").first).to_contain_text("server-unicom (127.3.3.3)")
+    problems = page.locator(".problems")
+    expect(problems.locator(".problem-summary")).to_contain_text(
+        "server-unicom down (refused): 201 access domains moved to server-mobile"
+    )
     expect(problems).to_contain_text("201 access domains affected: clients on China Unicom now get server-mobile")
     recent = page.locator("ol.recent li").filter(has_text="127.3.3.3 → 127.1.1.1")
     expect(recent).to_have_count(1)

@@ -25,7 +25,7 @@ def positions(page: Page) -> dict[str, tuple[int, int]]:
 
 @pytest.mark.parametrize("size", SIZES.values(), ids=SIZES)
 def test_a_page_is_readable_before_its_scripts_run_and_keeps_its_layout(open_page: Open, size: dict[str, Any]) -> None:
-    page = open_page("/", **size)
+    page = open_page("/domains", **size)
     drawn = positions(page)
     dark = page.locator("body.body--dark").count()
     expect(page.locator("#first-sight")).to_have_count(0)

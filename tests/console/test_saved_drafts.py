@@ -84,5 +84,5 @@ def test_drafts_remain_after_a_reload_and_a_restart_of_the_console(
         page.get_by_role("button", name="Discard").click()
         expect(page.get_by_text("Changes in the draft")).to_have_count(0)
         Console(url).go(page, "/")
-        expect(page.get_by_role("heading", name="Access domains")).to_be_visible()
+        expect(page.get_by_role("heading", name="Recent changes")).to_be_visible()
         expect(page.get_by_text("Your drafts")).to_have_count(0)

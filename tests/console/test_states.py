@@ -36,8 +36,8 @@ def line_of(config: Config, down: str = "") -> LineStatus:
         ("sequence", "abc", "All down"),
         ("fastest", "a", "Failed over"),
         ("fastest", "c", "Normal"),
-        ("round_robin", "b", "Degraded"),
-        ("weight", "b", "Degraded"),
+        ("round_robin", "b", "Fewer servers"),
+        ("weight", "b", "Fewer servers"),
     ],
 )
 def test_a_line_is_normal_only_with_its_usual_answer(level: str, policy: str, down: str, label: str) -> None:

@@ -11,7 +11,9 @@ from tests.support.waiting import eventually
 from trunkline.client.line_table import run_job
 from trunkline.documents.kind_names import OPERATIONS
 from trunkline.documents.reading.read import read_texts
+from trunkline.documents.settings import Settings
 from trunkline.results.line_table import JobStatus
+from trunkline.results.logs import LoggedAlert
 from trunkline.results.status import AddressStatus
 
 OWN = {"mobile": {MOBILE}, "telecom": {TELECOM}, "unicom": {UNICOM}, "default": {MOBILE}}
@@ -34,6 +36,8 @@ class Tutorial:
     """The revision at which the node last had the documents of the file."""
     _layers: set[str] | None = field(default=None, init=False)
     """The imported layers that the line table had at the start."""
+    _last_alert: list[int] = field(default_factory=list, init=False)
+    """The number of the newest alert when failures were last forgotten; empty if there was none."""
 
     def restore(self) -> None:
         """Restores documents, line table and servers, so that every client gets its own carrier's server."""
@@ -46,6 +50,17 @@ class Tutorial:
         eventually(self._remove_added_layers)
         eventually(self.node.answers, lambda answers: answers == OWN)
         eventually(lambda: all(row.tasks[0].state == "ok" for row in self.statuses()))
+        self._forget_failures()
+
+    def _forget_failures(self) -> None:
+        """Turns the detection of flapping off and on, so that the next failure does not count as a relapse."""
+        with self.node.client() as client:
+            if [alert.number for alert in client.log(LoggedAlert, limit=1)] == self._last_alert:
+                return
+            client.put(Settings.model_validate({"alerts": {"flapping_seconds": 0}}))
+            eventually(lambda: not any(row.flapping for row in self.statuses()))
+            self._restore_documents()
+            self._last_alert = [alert.number for alert in client.log(LoggedAlert, limit=1)]
 
     def _restore_documents(self) -> None:
         with self.node.client() as client:

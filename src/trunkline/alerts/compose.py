@@ -32,15 +32,13 @@ from trunkline.health.events import (
 from trunkline.health.status import Health
 from trunkline.lines.catalogue import DEFAULT, chain
 from trunkline.reasons.reason import Reason
+from trunkline.results.problem_kinds import kind_of
 from trunkline.results.traffic import Load
 from trunkline.runtime.logs import log
+from trunkline.snapshot.moved_load import MovedLoad
 
 NODE = "node"
 """The kind of the alerts that a node sends about itself."""
-
-NOT_URGENT = frozenset({"certificate_ends", "clocks_differ", "locations_cut_off"})
-"""The reason codes of node problems that can wait until the morning. Their alerts are warnings; all others are
-critical."""
 
 _temporary_numbers = count(-1, -1)
 """Temporary numbers for alerts that are not in the log yet. They are negative, unlike numbers in the log."""
@@ -61,6 +59,8 @@ class Situation:
     """Returns the loads of the addresses that are above their capacity."""
     is_reached: Callable[[str, str], bool] = lambda address, line: True
     """Whether a location on that line has a current, successful check result for that address."""
+    moved_load: Callable[[Collection[str]], MovedLoad] = lambda failed: MovedLoad()
+    """Returns the loads with and without the failure of these addresses."""
 
     @cached_property
     def overloaded(self) -> Sequence[Load]:
@@ -90,7 +90,7 @@ def alerts_for(changes: Iterable[StatusChange], situation: Situation, gate: Gate
 
 def node_alert(event: Event, node: str, key: str, problem: Reason, config: Config, at: float) -> Alert:
     """The alert that a problem of a node has begun or ended."""
-    severity = Severity.WARNING if problem.code in NOT_URGENT else Severity.CRITICAL
+    severity = Severity.CRITICAL if kind_of(problem).severity == "critical" else Severity.WARNING
     groups = _subscribed_groups(node_recipients(event, config), event, severity, config)
     message = node_message(event, node, problem)
     return Alert.of(next(_temporary_numbers), at, event, NODE, key, message, groups, severity)
@@ -172,7 +172,30 @@ class _Impacts:
             return Impact(domains_without_server, None, ())
         effects = {self._effects[name] for name in _addresses(change, situation.config) if name in self._effects}
         common_effect = effects.pop() if len(effects) == 1 else None
-        return Impact(domains_without_server, common_effect, _overloads(users, situation))
+        loads = (*self._moved(change, users), *_overloads(users, situation))
+        return Impact(domains_without_server, common_effect, loads)
+
+    def _moved(self, change: StatusChange, users: Users) -> tuple[Reason, ...]:
+        """The sentence about the queries that the failed addresses had, if they had any."""
+        failed = [name for name in self._failed_addresses(change) if name in self._loads.usual]
+        if not failed:
+            return ()
+        pools = self._situation.config.pools
+        used_pools = {pool for settings in users.settings for pool in settings.pool_names if pool in pools}
+        replacements = {ref.address for pool in used_pools for ref in pools[pool].addresses}
+        reason = self._loads.reason(failed, replacements)
+        return (reason,) if reason else ()
+
+    @cached_property
+    def _loads(self) -> MovedLoad:
+        failures = (change for change in self._changes if change.event in BAD)
+        return self._situation.moved_load({name for change in failures for name in self._failed_addresses(change)})
+
+    def _failed_addresses(self, change: StatusChange) -> list[str]:
+        """The addresses of a change that are not available for all or some lines."""
+        statuses = self._situation.availability.addresses
+        names = [name for name in _addresses(change, self._situation.config) if name in statuses]
+        return [name for name in names if statuses[name].is_split or not statuses[name].available]
 
     @cached_property
     def _effects(self) -> Mapping[str, Reason]:

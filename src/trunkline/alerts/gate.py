@@ -114,6 +114,8 @@ class Gate:
         self._forget_disabled(config)
         if not config.settings.alerts.flapping_seconds:  # the detection of flapping is off
             self._flapping = {subject: delayed._replace(due=now) for subject, delayed in self._flapping.items()}
+            for sent in self._sent.values():
+                sent.recovered = -math.inf
         ready_changes = []
         for change in changes:
             kind, _ = change.subject

@@ -25,6 +25,7 @@ from trunkline.node.publisher import EngineState
 from trunkline.node.series_recorder import MAX_NAMES, traffic
 from trunkline.replication.members import Members
 from trunkline.results.answers import Traffic
+from trunkline.results.problem_kinds import KINDS
 from trunkline.results.status import StatusCount
 from trunkline.runtime.memory import Latest
 
@@ -172,6 +173,11 @@ class _CurrentMetrics(Collector):
         yield gauge("stale", "1 if its answers may be outdated.", node.stale)
         problems = {problem.code: 1.0 for problem in node.problems.present}
         yield gauge("problem", "1 for each part of the node that does not work now.", problems, "code")
+        listed = node.problem_lister.list(node.problem_sources)
+        counts = {(kind.name, kind.severity): listed.kinds.get(kind.name, 0) for kind in KINDS}
+        yield gauge("problems", "The number of problems of each kind, as Home lists them.", counts, "kind", "severity")
+        help_text = "Names without a working server for all or some lines, and disabled names that get empty answers."
+        yield gauge("names_down", help_text, listed.names_down)
         yield gauge("revision", "The revision that the node answers from.", compiled.config.revision)
         yield gauge("store_revision", "The newest revision known.", node.config.revision)
 

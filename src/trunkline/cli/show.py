@@ -134,7 +134,8 @@ def _read_rows(session: Session, kind: str, limit: int, filters: Filters) -> Sta
     if session.as_json:
         rows = session.client.statuses(STATUS_TYPES[kind], **filters)
         return StatusPage(rows, len(rows))
-    return session.client.status_page(STATUS_TYPES[kind], limit=limit, **filters)
+    order = {"order": "severity"} if kind == "address" else {}
+    return session.client.status_page(STATUS_TYPES[kind], limit=limit, **order, **filters)
 
 
 def _show_all(session: Session) -> None:

@@ -1,4 +1,4 @@
-"""The commands status and summary. `status` says in at most ten lines what is wrong now."""
+"""The commands status and summary. `status` prints the node's ranked list of problems."""
 
 from __future__ import annotations
 
@@ -10,88 +10,97 @@ import typer
 from rich.console import Console
 from rich.text import Text
 
-from trunkline.cli.output import count, document_title, grid, singular, state_text
+from trunkline.cli.errors import TEST_FAILED
+from trunkline.cli.output import count, grid, singular, state_text
 from trunkline.cli.session import Session
 from trunkline.cli.watch import Watch, watch
+from trunkline.client import Json
 from trunkline.errors import NotReady
-from trunkline.results.answers import Incident, Incidents
+from trunkline.results.answers import Incidents
+from trunkline.results.problems import ListedProblem, ProblemList
 from trunkline.results.status import NodeStatus
 
 MAX_LINES = 10
-"""The most lines that are printed without `--all`."""
+"""The most lines that are printed without `--all`, unless the critical problems need more."""
 
-MAX_INCIDENTS = 1000
-"""The most incidents that are fetched."""
+MAX_PROBLEMS = 1000
+"""The most problems that are fetched."""
 
-STATES = {
-    "down": "down",
-    "forced_down": "forced down",
-    "drain": "draining",
-    "held": "down but still in answers",
-    "empty": "unavailable",
-}
-"""The words that users see for each state of an incident."""
+STYLES = {"critical": "red", "warning": "yellow", "planned": "cyan"}
+"""The colour of each severity."""
 
 UNITS = ((86_400, "day"), (3600, "h"), (60, "min"), (1, "s"))
 """The units of durations, the largest first: the number of seconds in the unit, and its name."""
 
-All = Annotated[bool, typer.Option("--all", help=f"Show everything, not only the first {MAX_LINES} lines.")]
+All = Annotated[bool, typer.Option("--all", help="Show all problems, with their details.")]
+
+Check = Annotated[
+    bool,
+    typer.Option("--check", help=f"Exit with code {TEST_FAILED} if anything is wrong. Planned work does not count."),
+]
 
 
-def status(session: Session, show_all: All = False, watched: Watch = False) -> None:
+def status(session: Session, show_all: All = False, check: Check = False, watched: Watch = False) -> None:
     """Show what is wrong now, the worst first, what clients get because of it, and the state of the node.
 
     For example: trunkline status --watch
     """
-    watch(session, lambda: _show(session, show_all=show_all), is_repeated=watched)
+    if check and watched:
+        raise typer.BadParameter("--check ends with an exit code, and --watch does not end: use one of them")
+    watch(session, lambda: _show(session, show_all=show_all, check=check), is_repeated=watched)
 
 
-def _show(session: Session, *, show_all: bool) -> None:
-    node = session.client.status()
+def _show(session: Session, *, show_all: bool, check: bool) -> None:
+    client = session.client
+    node = client.status()
+    listed = client.problems(limit=MAX_PROBLEMS)
+    body = _json_body(session, node, listed) if session.as_json else None
+    session.print(body, render(node, listed, session.terminal, time.time(), show_all=show_all))
+    if check and any(problem.severity != "planned" for problem in listed.problems):
+        raise typer.Exit(TEST_FAILED)
+
+
+def _json_body(session: Session, node: NodeStatus, listed: ProblemList) -> Json:
+    """The incidents with their count, the node, and the list of problems."""
     try:
-        incidents = session.client.incidents(limit=MAX_INCIDENTS)
+        incidents = session.client.incidents(limit=MAX_PROBLEMS)
     except NotReady:
         incidents = Incidents(0, ())
-    now = time.time()
-    terminal = session.terminal
-    body = session.client.json_of(incidents) | {"node": node}
-    session.print(body, render(node, incidents, terminal, now, show_all=show_all))
+    return session.client.json_of(incidents) | {"node": node, "problem_list": listed}
 
 
-def render(node: NodeStatus, incidents: Incidents, terminal: Console, now: float, *, show_all: bool) -> Iterator[Text]:
-    """Yields what is wrong, then the state of the node.
+def render(node: NodeStatus, listed: ProblemList, terminal: Console, now: float, *, show_all: bool) -> Iterator[Text]:
+    """Yields the headline, the problems, and the state of the node.
 
-    Unless `show_all` is set, the texts take at most MAX_LINES lines at the width of `terminal`.
+    Unless `show_all` is set, problems that are not critical are shown only as far as the output stays within MAX_LINES
+    lines at the width of `terminal`.
     """
-    incident_texts = [incident_text(incident, now) for incident in incidents.incidents]
-    problems = list(_problems(node, now))
+    headline = [Text(listed.headline, "bold red")] if listed.headline else []
     state = _node_state(node)
-    if show_all:
-        shown_problems = problems
-        shown_incidents = incident_texts
-    else:
-        room = MAX_LINES - 1 - _line_count([state], terminal)  # 1 for the line "… and 5 more problems"
-        room_for_problems = room // 2 if incident_texts else room
-        shown_problems = _fitting(problems, room_for_problems, terminal)
-        shown_incidents = _fitting(incident_texts, room - _line_count(shown_problems, terminal), terminal)
-    yield from shown_incidents
-    yield from shown_problems
-    left_out = (incidents.count - len(shown_incidents)) + (len(problems) - len(shown_problems))
-    if left_out:
-        yield Text(f"… and {count(left_out, 'more problem')}: trunkline status --all", "dim")
-    if not (incident_texts or problems):
+    texts = [_problem_text(problem, now, with_details=show_all) for problem in listed.problems]
+    if not show_all:
+        critical = texts[: listed.critical_count]
+        others = texts[listed.critical_count :][:MAX_LINES]
+        room = MAX_LINES - 1 - _line_count([*headline, *critical, state], terminal)  # 1 for "… and 5 more problems"
+        texts = [*critical, *_fitting(others, room, terminal)] or texts[:1]
+    yield from headline
+    yield from texts
+    if left_out := listed.count - len(texts):
+        hint = "" if show_all else ": trunkline status --all"
+        yield Text(f"… and {count(left_out, 'more problem')}{hint}", "dim")
+    if not listed.count:
         yield Text("no problems", "green")
     yield state
 
 
-def incident_text(incident: Incident, now: float) -> Text:
-    """Two lines: what is wrong, since when and why; then what clients get as a result."""
-    title = incident.name if incident.kind == "address" else document_title(incident.kind, incident.name)
-    since = f" for {duration(now - incident.since)}" if incident.since else ""
-    style = "red" if incident.unavailable or incident.state == "held" else "yellow"
-    is_partly_down = incident.state == "down" and bool(incident.lines)
-    state = "partly down" if is_partly_down else STATES.get(incident.state, incident.state)
-    return Text.assemble((f"{title} {state}", style), f"{since}: {incident.because}\n  {incident.effect}")
+def _problem_text(problem: ListedProblem, now: float, *, with_details: bool) -> Text:
+    """One line: the severity, the summary, and how long the problem has lasted."""
+    text = Text.assemble((f"{problem.severity:8}", STYLES.get(problem.severity, "")), "  ", problem.summary)
+    if problem.since:
+        text.append(f", for {duration(now - problem.since)}", "dim")
+    for sentence in problem.because.splitlines() if with_details else ():
+        text.append(f"\n          {sentence}", "dim")
+    return text
 
 
 def duration(seconds: float) -> str:
@@ -100,14 +109,6 @@ def duration(seconds: float) -> str:
     size, unit = fitting_units[0] if fitting_units else UNITS[-1]
     number = int(max(0.0, seconds) // size)
     return count(number, unit) if unit == "day" else f"{number} {unit}"
-
-
-def _problems(node: NodeStatus, now: float) -> Iterator[Text]:
-    """What does not work on the node itself, and what its brake holds back."""
-    for problem in node.problems:
-        yield Text.assemble(("node", "red"), f" for {duration(now - problem.since)}: {problem.message}")
-    if node.held:
-        yield Text.assemble(("brake", "yellow"), f" holds changes: {node.held}; see `trunkline brake`")
 
 
 def readiness(node: NodeStatus) -> str:
@@ -119,7 +120,7 @@ def readiness(node: NodeStatus) -> str:
 
 def _node_state(node: NodeStatus) -> Text:
     state = readiness(node)
-    reason = f": {node.because}" if state != "ready" and not node.problems else ""
+    reason = f": {node.because}" if state == "stale" and not node.problems else ""
     documents = document_counts(node.documents) or "no objects"
     return Text.assemble("node ", state_text(state), f"{reason}; revision {node.revision}: {documents}")
 

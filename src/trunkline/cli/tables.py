@@ -17,6 +17,9 @@ from trunkline.documents.maintenance import Maintenance
 from trunkline.results.checks import LocationStatus
 from trunkline.results.status import AddressStatus, DomainStatus, OverrideStatus, PoolStatus
 
+URGENT_HEALTH = ("exceptional", "ok_alert", "unchecked", "overloaded", "flapping")
+"""The kinds of health with which an address is listed first, the worst first."""
+
 
 def _access_domains(rows: Iterable[DomainStatus]) -> RenderableType:
     result = output.table("access domain", "state", "line", "answer", "reason")
@@ -50,10 +53,10 @@ def _pools(rows: Iterable[PoolStatus]) -> RenderableType:
 
 def _addresses(rows: Iterable[AddressStatus]) -> RenderableType:
     result = output.table("address", "endpoint", "state", "health", "since", "reason")
-    for row in rows:
+    for row in sorted(rows, key=_urgency):
         since = max((task.since for task in row.tasks if task.since), default=None)
         time = output.format_time(since) if since else ""
-        health = "unchecked" if row.unchecked and row.health == "ok" else row.health
+        health = _address_health(row)
         result.add_row(row.name, row.endpoint, _state(row), output.health_text(health), time, _address_reason(row))
         for line_status in row.lines:
             label = f"for {line_status.line}"
@@ -64,6 +67,25 @@ def _addresses(rows: Iterable[AddressStatus]) -> RenderableType:
     return result
 
 
+def _address_health(address: AddressStatus) -> str:
+    """The health, or a word for what matters more."""
+    if address.flapping:
+        return "flapping"
+    if address.overload and address.health in ("ok", "ok_no_monitor"):
+        return "overloaded"
+    return "unchecked" if address.unchecked and address.health == "ok" else address.health
+
+
+def _urgency(address: AddressStatus) -> int:
+    """The sort key that puts addresses with problems first, then those that an operator took out."""
+    if not address.enabled:
+        return len(URGENT_HEALTH) + 1
+    health = "exceptional" if address.held else _address_health(address)
+    if health in URGENT_HEALTH:
+        return URGENT_HEALTH.index(health)
+    return len(URGENT_HEALTH) + (1 if address.available else 0)
+
+
 def _address_reason(address: AddressStatus) -> str:
     differs_by_line = bool(address.lines)
     is_held_by_brake = address.held
@@ -71,6 +93,7 @@ def _address_reason(address: AddressStatus) -> str:
         reasons = ["differs by line"]
     else:
         reasons = [output.reason_beside(address.health, address.because)]
+    reasons = [*(str(note) for note in (address.flapping, address.overload) if note), *reasons]
     if address.override:
         reasons += _override_details(address.override)
     return "; ".join(reason for reason in reasons if reason)

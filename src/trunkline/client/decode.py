@@ -135,7 +135,8 @@ def _read_warnings(bodies: Any, info: ValidationInfo) -> tuple[Problem, ...]:
 
 def _reason_schema(name: str, hints: Mapping[str, Any], *, is_optional: bool) -> CoreSchema:
     """The schema of a field that holds a Reason. It also reads the field with the sentence, which is decoded first."""
-    sentence_field = _sentence_field(name, hints)
+    is_note = is_optional and not name.endswith("reason")  # such as `flapping`: no other field has its sentence
+    sentence_field = "" if is_note else _sentence_field(name, hints)
 
     def read(body: Any, earlier_fields: Mapping[str, Any]) -> Reason | None:
         sentence = earlier_fields.get(sentence_field) or ""

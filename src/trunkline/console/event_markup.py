@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from datetime import datetime
 from itertools import product
@@ -12,16 +12,29 @@ from trunkline.console.labels.field_names import translated_change
 from trunkline.console.parts.formatting import document_title, domain_list, object_path, shorten_list
 from trunkline.console.parts.markup import Markup, html_tag, join_markup, span
 from trunkline.console.parts.relative_time import format_time
-from trunkline.console.parts.state import DOWN_FOR_SOME, DRAINING, FORCED_DOWN, FORCED_UP, State, chip, state_of
+from trunkline.console.parts.state import (
+    DOWN_FOR_SOME,
+    DRAINING,
+    FLAPPING,
+    FORCED_DOWN,
+    FORCED_UP,
+    State,
+    chip,
+    state_of,
+)
 from trunkline.documents.contact_group import BAD
 from trunkline.documents.differences import body_changes, value_text
 from trunkline.documents.field_change import FieldChange
 from trunkline.documents.kind_names import SECTION_OF
+from trunkline.reasons.reason import Reason
 from trunkline.results.documents import HistoryEntry, RecordedChange
 from trunkline.results.logs import ChangedAnswers, LoggedAlert, LoggedDelivery, LoggedMoment, LoggedStatus
 
 MAX_SHOWN = 3
 """How many changes of an entry are visible at first. The others are in a section that the user can expand."""
+
+MAX_FLAPS_SHOWN = 30
+"""How many events of a flapping address its entry lists: the newest, and the two with which the flapping began."""
 
 UNDOABLE = SECTION_OF.keys()
 """The kinds of documents whose changes can be undone."""
@@ -53,6 +66,21 @@ def alert(row: LoggedAlert, deliveries: Sequence[LoggedDelivery], t: Translator)
     details = _expandable(t("Details"), *map(_text_line, other_lines)) if other_lines else ""
     delivery = delivery_lines(t, row, deliveries)
     return _entry(t, row.at, _alert_state(row), title, _text_line(first_line), details, *delivery)
+
+
+def flapping(
+    name: str, at: float, since: float, draws: Sequence[Callable[[Translator], Markup]], t: Translator
+) -> Markup:
+    """The events of a flapping address from `since` until `at`. `draws` draw each of them, the newest first."""
+    title = html_tag(
+        "a", {"class": "name", "href": object_path("address", name)}, t.reason(Reason("flapping", name=name))
+    )
+    shown = draws if len(draws) <= MAX_FLAPS_SHOWN else [*draws[: MAX_FLAPS_SHOWN - 2], *draws[-2:]]
+    entries = [html_tag("div", {"class": "flap"}, draw(t)) for draw in shown]
+    if left_out := len(draws) - len(shown):
+        entries.insert(-2, _text_line(t("… and {count} more", count=left_out), "quiet"))
+    summary = t("{count} events since {when}", count=len(draws), when=format_time(t, since))
+    return _entry(t, at, FLAPPING, title, _expandable(summary, *entries))
 
 
 def _alert_state(row: LoggedAlert) -> State:

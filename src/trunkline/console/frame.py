@@ -137,7 +137,7 @@ def draw_frame(ctx: PageContext, page: Page, pages: Sequence[Page]) -> ui.elemen
         ui.link(t("Skip to content"), "#content").classes("skip")
         icon_button("menu", t("Menu"), drawer.toggle).classes("menu-button")
         ui.link("trunkline", "/").classes("brand")
-        live = LiveIndicator(t)
+        live = LiveIndicator(t, with_problems=page.path != "/")
         ui.space()
         draw_search_button(t)
         _draw_preferences_and_account(ctx, dark_mode)
@@ -224,10 +224,14 @@ class Notice:
 
 
 class LiveIndicator:
-    """The indicator in the header that shows whether the page is live, and the notices."""
+    """The indicator in the header that shows whether the page is live, and the notices.
 
-    def __init__(self, t: Translator) -> None:
+    Home lists the node's problems itself, in their rank, and so has no notices for them.
+    """
+
+    def __init__(self, t: Translator, *, with_problems: bool) -> None:
         self._t = t
+        self._with_problems = with_problems
         self._storage = browser_storage()
         with ui.element("span").classes("live") as self._chip:
             ui.element("span").classes("dot").props("aria-hidden=true")
@@ -242,7 +246,8 @@ class LiveIndicator:
             ui.run_javascript(GO_TO_LOGIN_SCRIPT)
         self._chip.classes(replace="live off" if state.error else "live on")
         self._label.set_text(self._t("Not updating") if state.error else self._t("Live"))
-        notice_area.show(*(self._notice(notice, as_time_ago=bool(state.error)) for notice in notices(self._t, state)))
+        current = notices(self._t, state, with_problems=self._with_problems)
+        notice_area.show(*(self._notice(notice, as_time_ago=bool(state.error)) for notice in current))
 
     def _notice(self, notice: Notice, *, as_time_ago: bool) -> Markup:
         """A notice with its age, written as "5 min ago" if `as_time_ago`, and otherwise as "for 5 min"."""
@@ -252,7 +257,7 @@ class LiveIndicator:
         return html_tag("p", {}, notice.text, " (", age, ")")
 
 
-def notices(t: Translator, state: ConsoleState) -> tuple[Notice, ...]:
+def notices(t: Translator, state: ConsoleState, *, with_problems: bool = True) -> tuple[Notice, ...]:
     """The notices for a state. While the node does not respond, that is the only notice, because the others may be
     outdated."""
     if state.error:
@@ -268,14 +273,15 @@ def notices(t: Translator, state: ConsoleState) -> tuple[Notice, ...]:
     status = state.status
     if not status:
         return ()
-    all_notices = [Notice(_capitalized(t.reason(problem.reason)), problem.since) for problem in status.problems]
+    problems = status.problems if with_problems else ()
+    all_notices = [Notice(_capitalized(t.reason(problem.reason)), problem.since) for problem in problems]
     reason = _reason_without_problems(status)
     has_details = any(name != "revision" for name, _ in reason.parameters)
     if not status.ready:
         all_notices.append(Notice(t("The node does not answer DNS queries yet: {why}", why=t.reason(reason))))
     elif status.stale and has_details:
         all_notices.append(Notice(_capitalized(t.reason(reason))))
-    if status.held_reason:
+    if status.held_reason and with_problems:
         all_notices.append(
             Notice(t("The brake holds back changes of answers: {why}", why=t.reason(status.held_reason)))
         )

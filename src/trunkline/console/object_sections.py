@@ -29,7 +29,7 @@ from trunkline.console.parts.formatting import display_name, object_path
 from trunkline.console.parts.markup import MarkupElement, facts, html_tag, span
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import ago
-from trunkline.console.parts.state import DISABLED, UNKNOWN, UP, chip, state_of
+from trunkline.console.parts.state import DISABLED, OVERLOADED, UNKNOWN, UP, chip, state_of
 from trunkline.console.parts.widgets import Text
 from trunkline.console.series_panels import draw_traffic, draw_uptime
 from trunkline.documents.document import Document
@@ -38,6 +38,7 @@ from trunkline.documents.kinds import KINDS
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.reference import MonitorReference
 from trunkline.policies import find_policy
+from trunkline.reasons.reason import several
 from trunkline.results.documents import HistoryEntry
 from trunkline.results.status import AddressStatus, MonitorStatus
 
@@ -180,6 +181,9 @@ def reason_text(t: Translator, row: ObjectStatus) -> str:
         return count_text if row.checks else t("No address uses it.")
     if isinstance(row, AddressStatus) and state_of(row) is UP:
         return ""
+    if isinstance(row, AddressStatus) and (row.flapping or row.overload):
+        reasons = row.flapping, row.overload, None if state_of(row) is OVERLOADED else row.reason
+        return t.reason(several([reason for reason in reasons if reason]))
     return t.reason(row.reason)
 
 

@@ -7,11 +7,12 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from heapq import merge
 from html import unescape
+from itertools import groupby, takewhile
 from typing import Any, TypeVar
 
 from trunkline.client import Client
@@ -34,6 +35,9 @@ MAX_LISTED = 50
 MAX_DELIVERY_DELAY = 2 * 3600
 """The results of an alert's delivery are looked for up to this many seconds after the alert."""
 
+MAX_FOLDED = 1000
+"""How many entries of flapping addresses are folded. Older ones are listed one by one, so that reading ends soon."""
+
 _NOT_TEXT = re.compile(r"<i .*?</i>|<[^>]*>")
 """Icons and tags."""
 
@@ -55,7 +59,8 @@ class Query:
 class Entry:
     """An entry of a log. `number` is unique within its log; in the history, it is the revision.
 
-    `undone` are the kinds of documents that an undo of the entry would change. Only writes have any.
+    `undone` are the kinds of documents that an undo of the entry would change. Only writes have any. `flapping` is the
+    name of the flapping address that caused the entry, and `begins_flapping` marks the first alert about that.
     """
 
     log: str
@@ -63,34 +68,72 @@ class Entry:
     at: float
     draw: Callable[[Translator], Markup]
     undone: frozenset[str] = frozenset()
+    flapping: str = ""
+    begins_flapping: bool = False
 
 
 def read_timeline(
     client: Client, t: Translator, query: Query, limit: int, is_wanted: Callable[[], bool] = lambda: True
 ) -> list[tuple[Entry, Markup]]:
-    """The newest entries that match, each with its markup. Stops early once `is_wanted` returns False. Raises
-    TrunklineError."""
+    """The newest entries that match, each with its markup. The entries of a flapping address are folded into one.
+    Stops early once `is_wanted` returns False. Raises TrunklineError."""
     readers = {"alerts": _alerts, "switches": _answers, "standings": _health, "writes": _writes}
     entries_of_logs = [readers[log](client, query) for log in query.logs]
     entries = merge(*entries_of_logs, key=lambda entry: entry.at, reverse=True)
     other_languages = [replace(t, language=language) for language in LANGUAGES if language != t.language]
     search_text = _folded(query.text)
 
-    def matches(entry: Entry, markup: Markup) -> bool:
-        if not search_text or search_text in _searchable_text(markup):
-            return True
-        return any(search_text in _searchable_text(entry.draw(translator)) for translator in other_languages)
+    def matches(entry: Entry) -> bool:
+        translators = (t, *other_languages)
+        return not search_text or any(search_text in _searchable_text(entry.draw(language)) for language in translators)
 
-    rows = []
+    wanted_entries = takewhile(lambda entry: is_wanted(), _with_causes(entries))
+    rows = _fold_flaps(filter(matches, wanted_entries), limit)
+    return [(entry, entry.draw(t)) for entry in rows]
+
+
+def _with_causes(entries: Iterable[Entry]) -> Iterator[Entry]:
+    """Attributes changes of health and answers to a flapping address, if all alerts of their moment are about it."""
+    for _, group in groupby(entries, key=lambda entry: entry.at):
+        simultaneous = [*group]
+        causes = {entry.flapping for entry in simultaneous if entry.log == "alerts"}
+        cause = min(causes, default="")  # empty if an alert has another cause
+        for entry in simultaneous:
+            yield replace(entry, flapping=cause) if cause and entry.log in ("switches", "standings") else entry
+
+
+def _fold_flaps(entries: Iterable[Entry], limit: int) -> list[Entry]:
+    """The first `limit` rows. All entries of one period of flapping share a row, at the position of the newest."""
+    rows: list[list[Entry]] = []
+    open_rows: dict[str, list[Entry]] = {}
+    began_at: dict[str, float] = {}
+    folded_count = 0
     for entry in entries:
-        if not is_wanted():
-            break
-        markup = entry.draw(t)
-        if matches(entry, markup):
-            rows.append((entry, markup))
+        name = entry.flapping
+        is_same_period = name in open_rows and entry.at >= began_at.get(name, entry.at)
+        if is_same_period and folded_count < MAX_FOLDED:
+            open_rows[name].append(entry)
+            folded_count += 1
+        else:
+            rows.append([entry])
+            began_at.pop(name, None)
+            if name:
+                open_rows[name] = rows[-1]
+        if entry.begins_flapping:
+            began_at[name] = entry.at
         if len(rows) >= limit:
             break
-    return rows
+    return [*map(_as_one_entry, rows)]
+
+
+def _as_one_entry(entries: Sequence[Entry]) -> Entry:
+    """One entry for those of a row. It has the number of the oldest, so that it stays open when more are added."""
+    newest = entries[0]
+    oldest = entries[-1]
+    if len(entries) == 1:
+        return newest
+    draw = partial(event_markup.flapping, newest.flapping, newest.at, oldest.at, [entry.draw for entry in entries])
+    return replace(oldest, at=newest.at, draw=draw)
 
 
 def _searchable_text(markup: Markup) -> str:
@@ -125,7 +168,18 @@ def _alerts(client: Client, query: Query) -> Iterator[Entry]:
         for alert in alerts:
             if is_only_log or not alert.follows:
                 draw = partial(event_markup.alert, alert, deliveries[alert.number])
-                yield Entry("alerts", alert.number, alert.at, draw)
+                entry = Entry("alerts", alert.number, alert.at, draw)
+                yield _as_flap(entry, alert)
+
+
+def _as_flap(entry: Entry, alert: LoggedAlert) -> Entry:
+    """The entry of an alert, marked if the alert says that an address is flapping, or was not sent because it is."""
+    address = alert.key if alert.kind == "address" else next(iter(alert.follows), "")
+    if alert.not_sent and alert.not_sent.code == "unsent_while_flapping":
+        return replace(entry, flapping=address)
+    if alert.title_reason.code == "flapping":
+        return replace(entry, flapping=address, begins_flapping=alert.kind == "address")
+    return entry
 
 
 def _deliveries(client: Client, alerts: Sequence[LoggedAlert]) -> defaultdict[int, list[LoggedDelivery]]:

@@ -74,6 +74,7 @@ def address(node: Node, name: str) -> AddressStatus:
     reason = several([status.reason, held_reason]) if held_reason else status.reason
     endpoints = checked_endpoints(document, config, published.availability.resolutions)
     tasks = tuple(_task(node, task, _other_endpoint(task, endpoint, document)) for task, endpoint in endpoints.items())
+    flaps = node.flapping.get(name)
     return AddressStatus(
         name=name,
         endpoint=document.endpoint,
@@ -89,6 +90,8 @@ def address(node: Node, name: str) -> AddressStatus:
         lines=_lines(status),
         unchecked=any(task.stale or task.reason.code in CANNOT_CHECK for task in tasks),
         hosts=tuple(hosts_of_address(node, document)),
+        flapping=flaps.reason if flaps else None,
+        overload=next((load.warning for load in node.overload.present if load.name == name), None),
     )
 
 

@@ -98,13 +98,13 @@ class Impact:
     without_server     how many access domains have no available pool after a failure, or had none before a recovery;
                        with `all_down: as_if_up`, it is enough that one line has none
     effect             what clients get instead
-    overloads          which of the servers that clients get instead are above their capacity
+    loads              how many queries have moved, and which of the servers that get them are above their capacity
     unconfirmed_lines  the lines for which a failure has ended without a successful check
     """
 
     without_server: int = 0
     effect: Reason | None = None
-    overloads: tuple[Reason, ...] = ()
+    loads: tuple[Reason, ...] = ()
     unconfirmed_lines: tuple[str, ...] = ()
 
 
@@ -255,7 +255,7 @@ def alert_message(
     kind, key = change.subject
     title = _flapping_title(change) if flapping else _title(change, impact)
     sentences = [impact.effect] if impact.effect else []
-    sentences += impact.overloads
+    sentences += impact.loads
     if impact.unconfirmed_lines:
         sentences.append(Reason("unconfirmed_recovery", lines=impact.unconfirmed_lines))
     if impact.without_server and change.event in BAD:
@@ -321,7 +321,13 @@ def node_message(event: Event, node: str, problem: Reason) -> AlertReasons:
     """The alert about a problem of the node itself, or about the end of that problem."""
     if event is Event.NODE_RECOVERED:
         return AlertReasons(Reason("node_recovered", node=node), Reason("over", cause=problem))
+    if title := _PROBLEM_TITLES.get(problem.code):
+        return AlertReasons(Reason("on_node", title=title, node=node), problem)
     return AlertReasons(Reason("node_problem", node=node), problem)
+
+
+_PROBLEM_TITLES = {"overload": Reason("overload_title"), "disabled_names": Reason("disabled_names_title")}
+"""The titles for problems that a node only observes, by the codes of their reasons."""
 
 
 _TITLES = {

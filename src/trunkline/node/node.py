@@ -46,6 +46,7 @@ from trunkline.node.loops.active_members import ActiveMembers
 from trunkline.node.loops.blind_spots import BlindSpotWatch
 from trunkline.node.loops.check_problems import CheckProblems
 from trunkline.node.loops.cookie_secret import CookieRotation
+from trunkline.node.loops.disabled_names import DisabledNameWatch
 from trunkline.node.loops.host_problems import HostProblems
 from trunkline.node.loops.location_lines import LocationLines
 from trunkline.node.loops.loop import Loop, Trigger
@@ -80,6 +81,7 @@ from trunkline.runtime.destinations import DEFAULT, Destinations
 from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import restart_on_error
 from trunkline.snapshot.incidents import find_effects
+from trunkline.snapshot.moved_load import MovedLoad, moved_load
 from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity
 from trunkline.store.contract import Edit, Store
 
@@ -194,6 +196,7 @@ class Node:
         """Finds the lines of locations from their addresses."""
         self.rankings = Rankings(self.publisher, self.health)
         """Orders the members of lists with the policy `fastest`."""
+        self._disabled_names = DisabledNameWatch(engine, lambda: self.publisher.compiled.config)
         self._active_members = ActiveMembers(self.publisher)
         self._serials = SerialCorrections(self.documents, lacks_writes=is_restored)
         writer = DerivedWriter(self.documents, self.staged, self.writing, self.write)
@@ -206,7 +209,12 @@ class Node:
         self._delivery = Delivery(self._note_delivered, send=send_alert)
         """Sends alerts, and repeats failed attempts."""
         name = platform.node() if place == "here" else place
-        situation = Situation(effects=self._effects, overloads=self.overload.overloads, is_reached=self._is_reached)
+        situation = Situation(
+            effects=self._effects,
+            overloads=self.overload.overloads,
+            is_reached=self._is_reached,
+            moved_load=self._moved_load,
+        )
         self._event_log = EventLog(self._delivery, lambda: self.config, self.problems, node=name, situation=situation)
         """Turns changes of health, answers and problems into alerts and log entries."""
         self._event_log.on_flapping = self._flapping_changed
@@ -230,6 +238,7 @@ class Node:
             HostProblems(self.hosts),
             BlindSpotWatch(self.health, lambda: self.publisher.compiled.config, self.place, check_problems.has_fault),
             self.overload,
+            self._disabled_names,
             LostQueryWatch(partial(lost_queries, self.engine)),
             ProxyDropWatch(self.engine.proxy_drops),
         )
@@ -243,7 +252,7 @@ class Node:
             "the loops that derive state": self.loops.run,
             "the delivery of alerts": self._delivery.run,
             "the lookups of hosts": self.hosts.scheduler.run,
-            "the query log": partial(write_query_log, self.engine),
+            "the query log": partial(write_query_log, self.engine, self._disabled_names.examine),
             "the saving of the state": self._restart_state.file.save_loop,
             "the sampling for charts": self.recorder.run,
             "the sampling of query rates": self.recorder.run_meter,
@@ -571,6 +580,12 @@ class Node:
     def _effects(self, addresses: Collection[str]) -> Mapping[str, Reason]:
         published = self.publisher.published
         return find_effects(published.compiled, published.availability, addresses)
+
+    def _moved_load(self, failed: Collection[str]) -> MovedLoad:
+        published = self.publisher.published
+        counted = self.recorder.meter.read()
+        table = published.compiler.table
+        return moved_load(counted.counts, counted.seconds, published.compiled, published.availability, table, failed)
 
     def _is_reached(self, name: str, line: str) -> bool:
         """Whether a location on the line has a current, successful result for the address."""

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from threading import Lock
 
 from trunkline.documents.config import Config
-from trunkline.node.problems import OVERLOAD, NodeProblem
+from trunkline.node.problems import DISABLED_NAMES, OVERLOAD, NodeProblem
 from trunkline.node.publisher import EngineState
 from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason
@@ -64,13 +64,17 @@ class ProblemLister:
             *_maintenance(sources.config, time.time()),
         ]
         problems.sort(key=kinds.rank)
+        names_down = servers.names_down
+        title = servers.headline
+        if disabled := next((problem for problem in sources.node_problems if problem.code == DISABLED_NAMES), None):
+            names_down, title = _with_disabled_names(names_down, disabled.reason)
         return ProblemList(
             count=len(problems),
             problems=tuple(problems),
             kinds=Counter(problem.kind for problem in problems),
-            names_down=servers.names_down,
-            headline=str(servers.headline or ""),
-            headline_reason=servers.headline,
+            names_down=names_down,
+            headline=str(title or ""),
+            headline_reason=title,
         )
 
 
@@ -81,14 +85,24 @@ def _examine(sources: ProblemSources) -> _ServerProblems:
     return _ServerProblems(problems, *headline(outages))
 
 
+def _with_disabled_names(names_down: int, disabled: Reason) -> tuple[int, Reason]:
+    """The number of names that are down and the headline, including the disabled names that are still queried."""
+    parameters = dict(disabled.parameters)
+    count = names_down + 1 + parameters.get("more", 0)
+    if count == 1:
+        return count, Reason("name_is_down", name=parameters["name"])
+    return count, Reason("names_are_down", count=count)
+
+
 def _node_problems(sources: ProblemSources) -> Iterator[ListedProblem]:
-    """The problems that parts of the node have reported. What to do about them is in the details."""
+    """The problems that parts of the node have reported."""
     if sources.not_ready:
         yield kinds.ANSWERING.problem("not_ready", Reason("not_answering", cause=sources.not_ready))
     for problem in sources.node_problems:
         if problem.code != OVERLOAD:  # `_overloads` has a row for each address
             kind = kinds.kind_of(problem.reason, problem.code)
-            yield kind.problem(problem.code, problem.reason, since=problem.since)
+            advice = Reason("disabled_names_advice") if problem.code == DISABLED_NAMES else None
+            yield kind.problem(problem.code, problem.reason, advice, since=problem.since)
 
 
 def _brake(published: EngineState, listed: Iterable[ListedProblem]) -> Iterator[ListedProblem]:
@@ -112,7 +126,7 @@ def _maintenance(config: Config, now: float) -> Iterator[ListedProblem]:
     """The work that starts soon, the earliest first. Addresses with the same start and reason share a row."""
     addresses_by_work: dict[tuple[float, str], list[str]] = {}
     for maintenance in config.maintenance.values():
-        starts = maintenance.starts.timestamp()
+        starts = maintenance.upcoming.starts
         if starts <= now + MAINTENANCE_NOTICE:
             addresses_by_work.setdefault((starts, maintenance.reason), []).append(maintenance.name)
     for (starts, why), names in sorted(addresses_by_work.items()):

@@ -39,6 +39,9 @@ MONITORS_SKIPPED = "monitors_skipped"
 OVERLOAD = "overload"
 """The code for addresses that get more queries than their capacity."""
 
+DISABLED_NAMES = "disabled_names"
+"""The code for disabled access domains that are still queried, and have no records."""
+
 DNS_OVERLOAD = "dns_overload"
 """The code for more queries than this node can answer."""
 

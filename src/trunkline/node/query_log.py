@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from datetime import UTC, datetime
 from typing import Any
 
@@ -21,10 +21,14 @@ READ_INTERVAL = 1.0
 """Seconds between two reads of the samples in the engine."""
 
 
-async def write_query_log(engine: Engine) -> None:
-    """Logs the sampled queries until cancelled. Writes in a thread, because that may block."""
+async def write_query_log(engine: Engine, examine: Callable[[Sequence[Sample]], bool]) -> None:
+    """Logs the sampled queries until cancelled. Writes in a thread, because that may block.
+
+    `examine` sees all samples, and says whether to log them.
+    """
     while True:
-        if samples := engine.take_samples():
+        samples = engine.take_samples()
+        if samples and examine(samples):
             await asyncio.to_thread(_write, samples)
         await asyncio.sleep(READ_INTERVAL)
 

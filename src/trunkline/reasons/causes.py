@@ -6,6 +6,9 @@ from collections.abc import Iterator
 
 from trunkline.reasons.reason import Reason, reasons_among
 
+DEAD_ENDS = frozenset({"cname_to_missing_name", "cname_to_name_without_address"})
+"""The codes of reasons that say that a CNAME record leads to no address."""
+
 
 def causes_in(reason: Reason, *, is_cause: bool = False) -> Iterator[Reason | str]:
     """The root causes of a reason: the innermost reasons that are reached through parameters named `cause`. Where no

@@ -21,8 +21,8 @@ PROBLEM_LIST = {
     "incident": "{name}[ ({endpoint})]: {cause}; {effect}",
     "not_answering": "the node does not answer DNS queries: {cause}",
     "maintenance_starts": "maintenance of {servers} starts at {at}: {why}",
-    "disabled_names": "disabled, without records, and still queried: {name}[ and {more:,} more] | enable the access "
-    "domain, add records to its zone, or delete it",
+    "disabled_names": "disabled, without records, and still queried: {name}[ and {more:,} more]",
+    "disabled_names_advice": "enable the access domain, add records for its name to the zone, or delete it",
     "disabled_names_title": "disabled names are still queried",
     "overload_title": "servers are above their capacity",
     "on_node": "{title} (node {node})",

@@ -43,7 +43,8 @@ class ProblemList:
     """The worst problems, in the order of their kinds. Within a kind, problems with more access domains come first.
 
     `count` is the number of all problems, and `kinds` has that number for each kind that occurs. `names_down` is the
-    number of names that have no working server for all or some lines. `headline` says so, and is empty if it is 0.
+    number of names that have no working server for all or some lines, or are disabled without records and still
+    queried. `headline` says so, and is empty if the number is 0.
     """
 
     count: int

@@ -144,6 +144,8 @@ class AddressStatus:
     `unchecked` says that one of the address's checks is not run by any location now, so `health` is the last known.
 
     `hosts` has the IP addresses of a flattened address for each type and line. It is empty for other addresses.
+
+    `flapping` says how often a flapping address has changed. `overload` has the load of an address above its capacity.
     """
 
     name: str
@@ -160,6 +162,8 @@ class AddressStatus:
     lines: tuple[LineHealth, ...] = ()
     unchecked: bool = False
     hosts: tuple[ResolvedHost, ...] = ()
+    flapping: Reason | None = None
+    overload: Reason | None = None
 
 
 @dataclass(frozen=True)

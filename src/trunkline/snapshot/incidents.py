@@ -7,7 +7,7 @@ or pools are the incidents. The access domain itself is an incident only if it h
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass, field
 from functools import cached_property
 from heapq import nsmallest
@@ -316,6 +316,16 @@ class EffectFinder:
 
     def _addresses_in(self, pools: Iterable[str]) -> set[str]:
         return {ref.address for name in pools for ref in self._config.pools[name].addresses}
+
+    def usual_choices(self, keys: Set[str]) -> dict[str, Choices]:
+        """What those of these access domains that use the addresses would answer if the addresses were up."""
+        pools = {pool for name in self._down for pool in self._config.pools_of_address.get(name, ())}
+        groups = [group for group in self._groups(pools) if not keys.isdisjoint(group.keys)]
+        choices: dict[str, Choices] = {}
+        for group in groups[:MAX_GROUPS]:
+            usual = choose_for_each(group.domain, group.choices, self._usual_config, self._usual_availability)
+            choices |= dict.fromkeys(filter(keys.__contains__, group.keys), usual)
+        return choices
 
     def _is_used(self, address: str) -> bool:
         pools = self._config.pools_of_address.get(address, ())

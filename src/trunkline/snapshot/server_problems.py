@@ -7,6 +7,7 @@ from heapq import nsmallest
 
 from trunkline.documents.config import Config, Key
 from trunkline.health.by_line import main_lines
+from trunkline.reasons.causes import DEAD_ENDS
 from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason, several
 from trunkline.results import problem_kinds as kinds
@@ -18,8 +19,6 @@ from trunkline.snapshot.outages import Outage, names_of
 
 MAX_DETAILED = 10
 """The maximum number of incidents that the details of one problem describe."""
-
-_DEAD_ENDS = ("cname_to_missing_name", "cname_to_name_without_address")
 
 
 def server_problems(
@@ -118,7 +117,7 @@ class _Rows:
         if incident.state in ("drain", "forced_down"):
             return kinds.DRAIN
         # A name that leads nowhere is down, but stays in answers.
-        is_answered = incident.state in ("degraded", "held") or not incident.reason.codes.isdisjoint(_DEAD_ENDS)
+        is_answered = incident.state in ("degraded", "held") or not incident.reason.codes.isdisjoint(DEAD_ENDS)
         if is_answered and incident.access_domains:
             return kinds.FAILING_SERVER
         if incident.kind == "address" and incident.name in self._flapping:
@@ -184,10 +183,13 @@ def _state(incidents: Sequence[Incident]) -> Reason:
 
 
 def _short_cause(incident: Incident) -> Reason | None:
-    """The cause without the rules that judged it. None if it differs by line, because it is long then."""
+    """The cause without its author and the rules that judged it. None if it differs by line, which makes it long."""
     if incident.lines:
         return None
     reason = incident.reason
+    if reason.code == "set_by_hand":
+        parameters = dict(reason.parameters)
+        return Reason("set_by_hand", why=parameters["why"], cause=parameters.get("cause"))
     if reason.code in ("judgement_met", "held_failing"):
         cause: Reason = dict(reason.parameters)["cause"]
         return cause

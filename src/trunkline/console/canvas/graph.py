@@ -11,11 +11,23 @@ from trunkline.console.console_state import CACHED_STATES, ConsoleState, Documen
 from trunkline.console.drafts.draft import Draft, members
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.formatting import policy_name
-from trunkline.console.parts.state import DEGRADED, DOWN, UNKNOWN, UP, State, line_state, state_of, task_state
+from trunkline.console.parts.state import (
+    ALL_DOWN,
+    DOWN,
+    SOME_FAIL,
+    UNKNOWN,
+    UP,
+    State,
+    line_state,
+    state_of,
+    task_state,
+)
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.document import Document
 from trunkline.documents.monitors.monitor import Monitor, PortMonitor
 from trunkline.documents.pool import Address, Pool
+from trunkline.reasons.causes import DEAD_ENDS
+from trunkline.reasons.reason import several
 from trunkline.results.status import AddressStatus, DomainStatus, LineStatus, MonitorStatus
 
 
@@ -86,7 +98,8 @@ def _build_graph(t: Translator, state: ConsoleState, id: DocumentId, draft: Draf
         document = state.documents[id]
         return _card(t, document, _facts(t, document, domain), state, draft)
 
-    lines = tuple(_line_card(t, answer) for answer in row.answers)
+    dead_ends = _dead_ends(state)
+    lines = tuple(_line_card(t, answer, row, dead_ends) for answer in row.answers)
     pools = {pool: card(pool) for pool in members(domain) if pool in state.documents}
     addresses: dict[DocumentId, Card] = {}
     address_edges = []
@@ -105,9 +118,19 @@ def _build_graph(t: Translator, state: ConsoleState, id: DocumentId, draft: Draf
     )
 
 
-def _line_card(t: Translator, row: LineStatus) -> Card:
+def _dead_ends(state: ConsoleState) -> set[str]:
+    """The endpoints that are names without an address."""
+    addresses = (row for row in state.rows.values() if isinstance(row, AddressStatus))
+    return {row.endpoint for row in addresses if row.reason.codes & DEAD_ENDS}
+
+
+def _line_card(t: Translator, row: LineStatus, domain: DomainStatus, dead_ends: set[str]) -> Card:
+    """The card of a line. A line whose CNAME records all lead to no address is down, although its choice is normal."""
+    id = DocumentId("line", row.line)
     facts = row.answer or ("—",)
-    return Card(DocumentId("line", row.line), t.line(row.line), line_state(row), facts, t.reason(row.reason))
+    if domain.reason.codes & DEAD_ENDS and (not domain.available or dead_ends.issuperset(row.answer)):
+        return Card(id, t.line(row.line), ALL_DOWN, facts, t.reason(domain.reason))
+    return Card(id, t.line(row.line), line_state(row), facts, t.reason(row.reason))
 
 
 def _card(t: Translator, document: Document, facts: tuple[str, ...], state: ConsoleState, draft: Draft) -> Card:
@@ -118,7 +141,8 @@ def _card(t: Translator, document: Document, facts: tuple[str, ...], state: Cons
     row = state.rows.get(id)
     if row is None or isinstance(row, MonitorStatus):
         return Card(id, document.name, UNKNOWN, facts, drafted=drafted)
-    reason = t.reason(row.reason)
+    notes = (row.flapping, row.overload) if isinstance(row, AddressStatus) else ()
+    reason = t.reason(several([*filter(None, notes), row.reason]))
     if not isinstance(row, AddressStatus) and row.on_duty:
         reason = t("{why}; active: {name}", why=reason, name=row.on_duty)
     failover = t.reason(row.failover) if isinstance(row, DomainStatus) and row.failover else ""
@@ -164,5 +188,5 @@ def _monitor_card(state: ConsoleState, id: DocumentId, states: list[State], draf
 def _monitor_state(states: list[State]) -> State:
     """The state of a monitor: down only if all of its checks fail."""
     if DOWN in states:
-        return DOWN if all(state is DOWN for state in states) else DEGRADED
+        return DOWN if all(state is DOWN for state in states) else SOME_FAIL
     return UNKNOWN if UNKNOWN in states else UP

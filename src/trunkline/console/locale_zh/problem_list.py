@@ -20,7 +20,8 @@ PROBLEM_LIST_REASONS = {
     "incident": "{name}[（{endpoint}）]：{cause}；{effect}",
     "not_answering": "节点未应答 DNS 查询：{cause}",
     "maintenance_starts": "{servers} 将于 {at} 开始维护：{why}",
-    "disabled_names": "{name} [及另外 {more:,} 个域名]已停用且没有记录，但仍有查询 | 请启用该接入域名、在区域中添加记录，或将其删除",
+    "disabled_names": "{name} [及另外 {more:,} 个域名]已停用且没有记录，但仍有查询",
+    "disabled_names_advice": "请启用该接入域名、在区域中为其添加记录，或将其删除",
     "disabled_names_title": "已停用的域名仍有查询",
     "overload_title": "服务器负载超过容量",
     "on_node": "{title}（节点 {node}）",
@@ -28,4 +29,14 @@ PROBLEM_LIST_REASONS = {
     "load_stays": "每秒 {rate} 次查询仍解析到 {servers}",
 }
 
-WORDS: dict[str, str] = {}
+WORDS = {
+    "Not resolving": "无法解析",
+    "Answers affected": "应答受影响",
+    "Failing server": "服务器故障",
+    "Overloaded": "过载",
+    "Flapping": "抖动",
+    "No effect": "暂无影响",
+    "Fewer servers": "服务器减少",
+    "Some servers fail": "部分服务器异常",
+    "{count} events since {when}": "自 {when} 起共 {count} 条事件",
+}

@@ -57,7 +57,7 @@ class StateFilter(NamedTuple):
 MONITOR_STATES = {
     "": StateFilter("All states", {}),
     "down": StateFilter("Down", {"health": "exceptional"}),
-    "partly": StateFilter("Degraded", {"health": "ok_alert"}),
+    "partly": StateFilter("Some servers fail", {"health": "ok_alert"}),
     "ok": StateFilter("Up", {"health": "ok"}),
 }
 
@@ -65,13 +65,14 @@ POOL_STATES = {
     "": StateFilter("All states", {}),
     UNAVAILABLE: StateFilter("Not available", {"enabled": True, "available": False}),
     "down": StateFilter("Down", {"enabled": True, "health": "exceptional"}),
-    "partly": StateFilter("Degraded", {"enabled": True, "health": "ok_alert"}),
+    "partly": StateFilter("Fewer servers", {"enabled": True, "health": "ok_alert"}),
     "ok": StateFilter("Up", {"enabled": True, "health": "ok"}),
     "off": StateFilter("Disabled", {"enabled": False}),
 }
 
 ADDRESS_STATES = {
     **POOL_STATES,
+    "partly": StateFilter("Degraded", POOL_STATES["partly"].parameters),
     "unmonitored": StateFilter("Not monitored", {"enabled": True, "health": "ok_no_monitor"}),
     "forced-up": StateFilter("Forced up", {"override": "up"}),
     "forced-down": StateFilter("Forced down", {"override": "down"}),

@@ -12,7 +12,7 @@ from re import sub
 from trunkline.client import Json
 from trunkline.console.i18n import CHINESE, REASONS
 from trunkline.console.parts.formatting import POLICIES
-from trunkline.console.parts.state import BY_CODE, DOWN_FOR_SOME
+from trunkline.console.parts.state import BY_CODE, DOWN_FOR_SOME, FAILED_OVER, REDUCED, SOME_FAIL
 from trunkline.documents.words import words_of
 
 MAX_WORDS = 20
@@ -24,12 +24,16 @@ _LABEL_BY_CODE = {
     "reason:up_for": DOWN_FOR_SOME.label,
 }
 
+_PARTLY_FAILING_LABELS = [state.label for state in (BY_CODE["ok_alert"], FAILED_OVER, REDUCED, SOME_FAIL)]
+"""The labels for the health `ok_alert`, which depend on the kind of object."""
+
 _ASCII_TEXT = "[ -~]+"
 """Matches printable ASCII characters: in a Chinese template, its placeholders and English words."""
 
 _TEXT_BY_CODE = {
     **{f"reason:{code}": sub(_ASCII_TEXT, " ", template) for code, template in REASONS["zh"].items()},
     **{code: f" {label} {CHINESE[label]}".casefold() for code, label in _LABEL_BY_CODE.items()},
+    "state:ok_alert": "".join(f" {label} {CHINESE[label]}".casefold() for label in _PARTLY_FAILING_LABELS),
 }
 """Search code, such as `state:ok` → the texts that pages show for it. Reasons have only their Chinese text, because the
 node itself searches their English sentences."""

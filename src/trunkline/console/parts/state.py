@@ -9,10 +9,12 @@ from itertools import pairwise
 from trunkline.console.console_state import ObjectStatus
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.markup import Markup, icon, join_markup, span
+from trunkline.reasons.causes import DEAD_ENDS
 from trunkline.reasons.reason import Reason
 from trunkline.results.logs import LoggedStatus
 from trunkline.results.status import (
     AddressStatus,
+    DomainStatus,
     LineHealth,
     LineStatus,
     LocationReport,
@@ -34,6 +36,13 @@ class State:
 UP = State("ok", "check_circle", "Up")
 NOT_MONITORED = State("unmonitored", "help", "Not monitored")
 DEGRADED = State("partly", "error", "Degraded")
+"""An address that clients get, although one of its checks fails."""
+REDUCED = State("partly", "error", "Fewer servers")
+"""A pool, an access domain or a line that works without some of its servers."""
+SOME_FAIL = State("partly", "error", "Some servers fail")
+"""A monitor that finds some of its addresses down."""
+FLAPPING = State("partly", "swap_vert", "Flapping")
+OVERLOADED = State("down", "speed", "Overloaded")
 DOWN_FOR_SOME = State("partly", "error", "Partly down")
 DOWN = State("down", "cancel", "Down")
 DISABLED = State("off", "pause_circle", "Disabled")
@@ -69,6 +78,7 @@ SHARING_STEPS = ("in_turn", "by_weight", "by_network")
 """Steps of a choice that divide the queries among all available members."""
 
 _BY_HEALTH = {"ok": UP, "ok_alert": DEGRADED, "ok_no_monitor": NOT_MONITORED, "exceptional": DOWN}
+_BY_MONITOR_HEALTH = {"ok": UP, "ok_alert": SOME_FAIL, "exceptional": DOWN}
 _BY_RESULT = {"ok": UP, "alert": DOWN}
 _BY_OVERRIDE = {"up": FORCED_UP, "down": FORCED_DOWN, "drain": DRAINING}
 BY_CODE = {**_BY_HEALTH, **_BY_OVERRIDE, "disabled": DISABLED}
@@ -85,7 +95,7 @@ def urgency(state: State) -> int:
 def state_of(row: ObjectStatus | LoggedStatus) -> State:
     """The state of a status row. What an operator set for an address takes precedence over its health."""
     if isinstance(row, MonitorStatus):
-        return UNKNOWN if row.health == "ok_no_monitor" else _BY_HEALTH.get(row.health, UNKNOWN)
+        return _BY_MONITOR_HEALTH.get(row.health, UNKNOWN)
     if not row.enabled:
         return DISABLED
     if isinstance(row, AddressStatus) and row.override:
@@ -94,6 +104,10 @@ def state_of(row: ObjectStatus | LoggedStatus) -> State:
         return FORCED_UP if row.available else FORCED_DOWN
     if isinstance(row, AddressStatus) and row.held:
         return HELD_BY_BRAKE
+    if isinstance(row, AddressStatus) and row.flapping:
+        return FLAPPING
+    if isinstance(row, AddressStatus) and row.overload and row.health in ("ok", "ok_no_monitor"):
+        return OVERLOADED
     if isinstance(row, AddressStatus | PoolStatus) and row.lines:
         return DOWN_FOR_SOME
     if isinstance(row, AddressStatus) and row.unchecked and row.health == "ok":
@@ -103,11 +117,24 @@ def state_of(row: ObjectStatus | LoggedStatus) -> State:
     # A log entry has no field `lines`, so only its reason shows that the object is up for some lines only.
     if isinstance(row, LoggedStatus) and next(_steps(row.reason), "") == "up_for":
         return DOWN_FOR_SOME
+    is_address = isinstance(row, AddressStatus) or (isinstance(row, LoggedStatus) and row.kind == "address")
+    if row.health == "ok_alert" and not is_address:
+        return _reduced_state(row) if isinstance(row, DomainStatus) else REDUCED
     return _BY_HEALTH.get(row.health, UNKNOWN)
+
+
+def _reduced_state(row: DomainStatus) -> State:
+    """The state of an access domain that has lost some of its servers, from what that means for its lines."""
+    states = {line_state(answer) for answer in row.answers}
+    if ALL_DOWN in states or row.reason.codes & DEAD_ENDS:
+        return DOWN_FOR_SOME
+    return FAILED_OVER if FAILED_OVER in states else REDUCED
 
 
 def line_health_state(row: LineHealth) -> State:
     """The state of an address or a pool for the clients on one line."""
+    if "some_addresses_available" in row.reason.codes:
+        return REDUCED
     return _BY_HEALTH.get(row.health, UNKNOWN)
 
 
@@ -132,10 +159,10 @@ def line_state(row: LineStatus) -> State:
     replacing_steps = {
         step for previous, step in pairwise(steps) if previous in SKIPPING_STEPS and step not in SKIPPING_STEPS
     }
-    # If the remaining members merely share the queries, the line is degraded, but it has not failed over.
+    # If the remaining members merely share the queries, the line has not failed over.
     if row.rule_name in FAILOVER_RULES or replacing_steps.difference(SHARING_STEPS):
         return FAILED_OVER
-    return DEGRADED if replacing_steps else NORMAL
+    return REDUCED if replacing_steps else NORMAL
 
 
 def _steps(reason: Reason) -> Iterator[str]:
