@@ -141,7 +141,7 @@ def test_viewers_are_offered_no_change(visit: Open, t: Translator, console: Tuto
     expect(page.locator("main")).not_to_contain_text("gtm.example.com")
     console.go(page, "/")
     expect(page.locator("main")).to_contain_text(t("No access domains yet"))
-    expect(button(page, t("Get started"))).to_have_count(0)
+    expect(button(page, t("New access domain"))).to_have_count(0)
 
 
 def test_mistakes_are_explained_below_their_field_and_the_text_stays(
@@ -261,22 +261,6 @@ def test_options_that_arrive_after_the_typing_are_filtered(visit: Open, t: Trans
     name.click()
     name.fill("gt")
     expect(page.get_by_role("option")).to_have_text(["gtm.example.com"])
-
-
-def test_the_first_setup_takes_chinese_commas_and_shows_mistakes_at_their_field(visit: Open, t: Translator) -> None:
-    page = visit("/begin")
-    page.get_by_role("button", name=t("Active-standby failover")).first.click()
-    page.get_by_label(t("Domain name"), exact=True).fill("new.example.com")
-    page.get_by_label(t("Primary addresses")).fill("127.0.1.1，127.0.1.2")
-    page.get_by_label(t("Standby addresses")).fill("127.0.1.300")
-    button(page, t("Preview")).click()
-    expect(page.locator(".q-field--error")).to_contain_text(re.compile(f"{t('Standby addresses')}.*127.0.1.300"))
-    page.get_by_label(t("Standby addresses")).fill("127.0.1.3、127.0.1.4")
-    button(page, t("Preview")).click()
-    expect(page.locator(".created-documents .mono:not(:empty)")).to_have_text([f"127.0.1.{at}" for at in (1, 2, 3, 4)])
-    page.get_by_label(t("Standby addresses")).fill("127.0.1.5")
-    button(page, t("Create")).click()  # shows first what it would create now
-    expect(page.locator(".created-documents .mono:not(:empty)")).to_have_text([f"127.0.1.{at}" for at in (1, 2, 5)])
 
 
 def test_times_in_reasons_are_in_the_time_zone_of_the_browser_from_the_first_page_on(

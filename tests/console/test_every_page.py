@@ -26,6 +26,7 @@ EXAMPLES = {
     "/monitors/{name}": "/monitors/web",
 }
 PATHS = [EXAMPLES.get(page.path, page.path) for page in all_pages()] + ["/probe?view=places"]
+PATHS += ["/domains/new?created=gtm.example.com/A"]
 
 NAMES = 200
 SHOWN = {

@@ -40,7 +40,7 @@ def test_every_field_of_a_form_exists_and_has_texts_in_both_languages(kind: str)
     known = {name for model in models for name in model.model_fields}
     assert {field.name for field in fields(kind)} <= known
     texts = {text for field in fields(kind) for text in (field.label, field.hint, *field.choices.values())}
-    assert NEW_LABELS[kind] in CHINESE
+    texts.add(NEW_LABELS.get(kind, ""))
     assert [text for text in sorted(texts) if text not in CHINESE and not text.isupper() and len(text) > 4] == []
 
 
@@ -149,25 +149,3 @@ def test_an_ip_address_is_added_to_a_pool_with_four_clicks_after_its_answers_are
         assert [address["address"] for address in pool["addresses"]] == ["server-unicom", "127.3.3.4"]
         assert pool["remark"] == "theirs"
         assert client.get("address", "127.3.3.4").body["monitors"] == [{"monitor": "web", "port": None}]
-
-
-def test_an_access_domain_is_created_together_with_its_pool(open_page: Open, console: TutorialConsole) -> None:
-    page = open_page("/")
-    page.get_by_role("button", name="New access domain").click()
-    form = page.get_by_role("dialog", name="New access domain")
-    form.get_by_label("Domain name").fill("new.example.com")
-    form.get_by_role("button", name="New pool …").click()
-    pool = page.get_by_role("dialog", name="New pool")
-    pool.get_by_label("Name", exact=True).fill("Berlin")
-    pool.get_by_role("combobox", name="Add address").fill("mob")
-    expect(pool.get_by_role("option")).to_have_text(["server-mobile 127.1.1.1"])  # found by the node
-    pool.get_by_role("combobox", name="Add address").fill("server-mobile")
-    page.keyboard.press("Enter")
-    pool.get_by_role("button", name="Add", exact=True).click()
-    expect(form.get_by_role("group").get_by_text("Default", exact=True)).to_be_visible()
-    expect(form.get_by_role("row", name="new.example.com")).to_contain_text("127.1.1.1")
-    save(page)
-    with console.tutorial.node.client() as client:
-        domain = client.get("access_domain", "new.example.com/A").body
-        assert domain["enabled"]
-        assert [(pool["pool"], pool["lines"]) for pool in domain["pools"]] == [("Berlin", ["default"])]

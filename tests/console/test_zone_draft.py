@@ -8,7 +8,7 @@ import pytest
 
 from tests.console.zone_drafts import body, draft, marks
 from trunkline.console.drafts.zone import RecordInput, ZoneDraft, absolute, as_number, relative
-from trunkline.console.pages.zones import first_document
+from trunkline.console.zone.new_zone import first_zone
 from trunkline.documents.zones.zone import Zone
 from trunkline.documents.zones.zone_file import read_zone_file, write_zone_file
 from trunkline.errors import DocumentError, Problem
@@ -149,8 +149,11 @@ def test_invalid_records_of_a_file_remain_for_the_node_to_refuse() -> None:
 
 
 @pytest.mark.parametrize(
-    ("address", "types"), [("", ["NS"]), (" 192.0.2.53 ", ["NS", "A"]), ("2001:db8::53", ["NS", "AAAA"])]
+    ("server", "address", "types"),
+    [("ns.example.org.", "", ["NS"]), ("ns1", "192.0.2.53", ["NS", "A"]), ("ns1", "2001:db8::53", ["NS", "AAAA"])],
 )
-def test_a_new_zone_has_its_name_server_and_the_address_that_was_given(address: str, types: list[str]) -> None:
-    zone = Zone.model_validate(first_document("example.net ", "ns1", address))
+def test_a_new_zone_has_its_name_server_and_the_address_that_was_given(
+    server: str, address: str, types: list[str]
+) -> None:
+    zone = first_zone("example.net", server, address)
     assert ([record.type for record in zone.records], zone.contents.problems) == (types, ())

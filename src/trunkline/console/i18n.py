@@ -66,10 +66,9 @@ CHINESE: Mapping[str, str] = {
 ENGLISH_REASONS = {
     **TEMPLATES,
     "choose_prefix": "choose another prefix for the names",
-    "create_zone": "enter {name} as the zone to create it, or create the zone first",
 }
-"""The English templates of reasons. Two are replaced: their usual texts name command-line options, and the console has
-input fields instead."""
+"""The English templates of reasons. One is replaced: its usual text names a command-line option, and the console has
+an input field instead."""
 
 REASONS: Mapping[str, Mapping[str, str]] = {"en": ENGLISH_REASONS, "zh": CHINESE_REASONS}
 """Language → reason code → template."""

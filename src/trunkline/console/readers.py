@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Collection, Iterable, Mapping
 from concurrent.futures import Future
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import partial
 from threading import Lock
@@ -19,6 +20,7 @@ from trunkline.console.console_state import (
     row_key,
     stored_documents,
 )
+from trunkline.errors import NotFound
 from trunkline.results.answers import Traffic
 from trunkline.results.documents import HistoryEntry
 from trunkline.results.logs import LoggedMoment
@@ -101,12 +103,16 @@ class NodeReader:
         documents = dict(state.documents)
         rows: dict[DocumentId, ObjectStatus] = {}
         revision = state.revision
+        zones = keys_by_kind.pop("zone", ())
         for kind, keys in keys_by_kind.items():
             for first in range(0, len(keys), MAX_KEYS_PER_REQUEST):
                 fetched = self._client.dependencies(kind, keys[first : first + MAX_KEYS_PER_REQUEST])
                 documents |= stored_documents(fetched.body.documents)
                 rows |= _rows_by_id(fetched.body.status)
                 revision = fetched.revision
+        for zone in zones:  # the route for dependencies has no zones
+            with suppress(NotFound):
+                documents |= stored_documents({"zones": [self._client.get("zone", zone).body]})
         return replace(state, revision=revision, documents=documents, rows=rows)
 
     def _read_once(self, read_at: float, cache_key: object, read: Callable[[], T]) -> T:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
+from functools import partial
 
 from nicegui import ui
 
@@ -18,18 +19,19 @@ from trunkline.console.forms.related import FormContent, RelatedDocuments, refer
 from trunkline.console.i18n import Translator
 from trunkline.console.labels.layout import DEFAULTS, NEW_LABELS, Values, without_hidden_flatten
 from trunkline.console.page import PageContext
+from trunkline.console.parts.fields import field_error
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text, dialog_result, titled_dialog
 from trunkline.console.previews.confirm import draw_answers, draw_consequences
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import KINDS
-from trunkline.errors import Conflict, DocumentError, NotFound, Problem, TrunklineError
-from trunkline.reasons.reason import Reason, text
+from trunkline.errors import Conflict, NotFound, TrunklineError
+from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult, Plan
 
 
 async def open_form(ctx: PageContext, kind: str, key: str | None) -> str | None:
-    """Opens the form of an access domain, pool, address or monitor. If `key` is None, the form creates a new one.
+    """Opens the form of an access domain, pool, address or monitor. Without `key`, it creates one of the last three.
 
     Returns the key after the change was applied, or None if the user cancelled. Raises TrunklineError.
     """
@@ -39,6 +41,21 @@ async def open_form(ctx: PageContext, kind: str, key: str | None) -> str | None:
         raise NotFound(Reason("not_found", kind=kind, name=key))
     saved = await FormDialog(ctx, state, kind, key).ask()
     return None if saved is None else saved.key
+
+
+async def create_related(
+    ctx: PageContext, state: ConsoleState, related: RelatedDocuments, owner: Values, kind: str
+) -> str | None:
+    """Opens the form of a new document for another form to refer to, and returns its key. `owner` is the content of
+    that other form. Both documents are written together."""
+    form = FormDialog(
+        ctx, state, kind, None, related.draft, ctx.t("Add"), related.defaults(kind, owner), can_apply=False
+    )
+    saved = await form.ask()
+    if saved is None:
+        return None
+    related.draft |= saved.changes
+    return saved.key
 
 
 @dataclass(frozen=True, slots=True)
@@ -97,13 +114,14 @@ class FormDialog:
         if last_input is not None:
             self._restore(last_input)
         await self._related.read_missing(self._ctx, references(self._kind, self._values))
-        new_title = self._t(NEW_LABELS[self._kind]).rstrip(" …")  # the label of the button, without its ellipsis
-        title = new_title if self._key is None else self._t("Edit {name}", name=self._key)
+        # The title of a new document is the label of its button, without the ellipsis.
+        title = self._t("Edit {name}", name=self._key) if self._key else self._t(NEW_LABELS[self._kind]).rstrip(" …")
         with titled_dialog(title, "form-dialog kept") as self._dialog:
             self._dialog.props("persistent")
             if last_input is not None:
                 Text("p", self._t("Your input from last time was restored."), "quiet").props("role=status")
-            form = FormContent(self._ctx, self._kind, self._values, self._related, self._changed, self._create)
+            create = partial(create_related, self._ctx, self._state, self._related, self._values)
+            form = FormContent(self._ctx, self._kind, self._values, self._related, self._changed, create)
             self._controls = Controls(form, new=self._key is None)
             self._preview = Preview(self._t, self._plan)
             self._draw_actions()
@@ -147,26 +165,6 @@ class FormDialog:
         """The new documents that the form refers to."""
         return self._related.created_for(references(self._kind, self._values), self._draft)
 
-    async def _create(self, kind: str) -> str | None:
-        """Opens the form of a new document for this form to refer to. Both documents are written together."""
-        defaults = self._related.defaults(kind, self._values)
-        draft = self._related.draft
-        form = FormDialog(
-            self._ctx,
-            self._state,
-            kind,
-            key=None,
-            draft=draft,
-            to_draft=self._t("Add"),
-            defaults=defaults,
-            can_apply=False,
-        )
-        saved = await form.ask()
-        if saved is None:
-            return None
-        self._related.draft |= saved.changes
-        return saved.key
-
     def _document(self) -> Document:
         """The form's content as a document. Raises DocumentError."""
         fields = KINDS[self._kind].model_for(self._values).model_fields
@@ -179,8 +177,7 @@ class FormDialog:
         """The change of the form's document, and the new documents that it refers to. Raises DocumentError."""
         document = self._document()
         if self._key is None and self._related.document(DocumentId.of(document)) is not None:
-            reason = text(self._t("This name is already in use."))
-            raise DocumentError([Problem(place="", field="name", reason=reason)])
+            raise field_error("name", self._t("This name is already in use."))
         return SavedForm(document.key, self._created().with_change(Change(self._original, document)))
 
     async def _plan(self) -> Plan | None:

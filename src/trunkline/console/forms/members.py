@@ -56,6 +56,7 @@ class MemberTable:
             self._line_names = LineNames(self._t)
             self._rows = Rows[int, int](ui.element("ol"), self._draw_reference)
             self._pager = Pager(self._t, self._draw, ROWS_PER_PAGE)
+            self._note = Text("p", "", "quiet").props("role=status")
             self._message = Text("p", "", "refused").props("role=alert")
             with ui.element("div").classes("row"):
                 self._picker = Picker(self._t, add_label, self._suggest, self._add)
@@ -201,17 +202,22 @@ class MemberTable:
         name = related.name_of(self._kind, entered, self._form.values)
         is_listed = any(reference[self._kind] == name for reference in self._references)
         if self._kind == "monitor" or not is_listed:  # an address can use a monitor twice, for example with two ports
-            self._references.append({self._kind: name, **self._defaults()})
+            self._references.append({self._kind: name, **self._defaults(name)})
             self._redraw()
 
-    def _defaults(self) -> dict[str, Json]:
-        """The initial fields of a new reference. It gets the line `default` if no other reference has that line yet, so
-        that all clients get an answer."""
+    def _defaults(self, name: str) -> dict[str, Json]:
+        """The initial fields of a new reference. A member named Global, or like a large carrier, gets that line.
+        Another one gets `default` if no reference has it yet, so that all clients get an answer; a note says so."""
         if self._kind == "monitor":
             return {}
-        has_default = any("default" in reference.get("lines", ()) for reference in self._references)
-        needs_default = uses_lines(self._form.values) and not has_default
-        return {"weight": 1, "lines": ["default"] if needs_default else []}
+        line = self._line_names.code(name)
+        if line not in (*LARGE_CARRIERS, "default"):
+            has_default = any("default" in reference.get("lines", ()) for reference in self._references)
+            line = "" if has_default else "default"
+        lines = [line] if line and uses_lines(self._form.values) else []
+        note = self._t("{name} got the line {line}. You can change that.", name=name, line=self._t.line(line))
+        self._note.set_text(note if lines else "")
+        return {"weight": 1, "lines": lines}
 
     async def _add_new(self) -> None:
         if name := await self._form.create(self._kind):
@@ -257,7 +263,7 @@ class LineNames:
 
     def __init__(self, t: Translator) -> None:
         self._t = t
-        self._code_by_name: dict[str, str] = {}
+        self._code_by_name = dict.fromkeys(("global", "global default", "全局", "默认"), "default")
         for code, line in t.lines.items():
             for name in (line.name, line.zh, code):
                 self._code_by_name[name.casefold()] = code

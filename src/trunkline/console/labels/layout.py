@@ -99,6 +99,7 @@ POLICY = {
     "round_robin": "Round robin: all that are up, in turn",
     "weight": "Weighted: one that is up, by its weight",
 }
+RECORD_TYPES = {"A": "A (IPv4)", "AAAA": "AAAA (IPv6)", "CNAME": "CNAME (domain name)"}
 EVENTS = {
     "addr_alert": "Address down",
     "addr_resume": "Address up again",
@@ -117,13 +118,8 @@ STICKY = Field("sticky", "Sticky: a client network always gets the same one", ap
 
 ACCESS_DOMAIN = Layout(
     (
-        Field("name", "Domain name", "in a hosted zone, for example www.example.com", only_new=True),
-        Field(
-            "type",
-            "Record type",
-            choices={"A": "A (IPv4)", "AAAA": "AAAA (IPv6)", "CNAME": "CNAME (domain name)"},
-            only_new=True,
-        ),
+        Field("name", "Domain name", only_new=True),
+        Field("type", "Record type", choices=RECORD_TYPES, only_new=True),
     ),
     "pools",
     (
@@ -310,7 +306,6 @@ LAYOUTS: Mapping[str, Layout] = {
 }
 
 NEW_LABELS = {
-    "access_domain": "New access domain …",
     "pool": "New pool …",
     "address": "New address …",
     "monitor": "New monitor …",
@@ -318,7 +313,6 @@ NEW_LABELS = {
 """Kind → label of the button that opens the form of a new document."""
 
 DEFAULTS: Mapping[str, Values] = {
-    "access_domain": {"enabled": True, "policy": "source_nearest", "type": "A"},
     "pool": {"type": "IPv4"},
     "monitor": {"protocol": "http", "interval": 10},
 }

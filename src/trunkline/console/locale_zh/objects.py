@@ -4,7 +4,6 @@ WORDS = {
     # Lists and pages of objects, groups of the menu, search
     "Objects": "配置对象",
     "Diagnostics": "诊断",
-    "History and alerts": "历史与告警",
     "Administration": "管理",
     "There is no object of this name.": "没有这个名称的对象。",
     "{up} of {count} addresses up": "{count} 个地址中 {up} 个正常",
@@ -107,9 +106,7 @@ WORDS = {
     "Restore previous version": "恢复到变更前",
     "Normal": "正常",
     # Forms
-    "Presets": "预设场景",
     "Edit": "编辑",
-    "New access domain …": "新建接入域名…",
     "Your input from last time was restored.": "已恢复上次未保存的输入。",
     "Save again to apply this.": "再次点击“保存”即可应用。",
     "More": "更多",
@@ -119,7 +116,6 @@ WORDS = {
     "Add line": "添加线路",
     "Line for {name}": "{name} 的线路",
     "Enabled": "启用",
-    "in a hosted zone, for example www.example.com": "须在区域内，例如 www.example.com",
     "A (IPv4)": "A（IPv4）",
     "AAAA (IPv6)": "AAAA（IPv6）",
     "CNAME (domain name)": "CNAME（域名）",
@@ -238,7 +234,6 @@ WORDS = {
     "Latency": "延迟",
     "No access domain uses it.": "未被任何接入域名使用。",
     # Charts
-    "Last 24 hours": "最近 24 小时",
     "No checks were counted yet.": "尚无检查数据。",
     "now {now}, maximum {largest} at {when}": "当前 {now}，最高 {largest}（{when}）",
     "{rate}/s": "{rate} 次/秒",

@@ -12,12 +12,11 @@ from trunkline.client import Json, StatusPage
 from trunkline.console.console_state import row_key
 from trunkline.console.diagnostics.query_form import set_page_url
 from trunkline.console.drafts.bulk import Selection, change_ttl, names_of, replace_pool, review_edit, suggest
-from trunkline.console.forms.dialog import open_form
 from trunkline.console.forms.members import LineNames
 from trunkline.console.page import Group, Page, PageContext
 from trunkline.console.pages.objects import POOL_STATES
 from trunkline.console.parts.data_table import Rows, StatusPager, draw_table
-from trunkline.console.parts.formatting import MAX_LISTED, display_name, object_path, policy_name
+from trunkline.console.parts.formatting import MAX_LISTED, NEW_DOMAIN_PATH, display_name, object_path, policy_name
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, join_markup, span
 from trunkline.console.parts.search_words import search_filter
 from trunkline.console.parts.state import DISABLED, UP, chip, state_of
@@ -135,7 +134,7 @@ class _DomainTable:
                 for label, action in actions.items():
                     self._buttons.append(ui.button(label, on_click=partial(self._run, action)).props("outline dense"))
                 new_button = ui.button(t("New access domain"), icon="add").props("dense")
-                new_button.on_click(lambda: open_form(ctx, "access_domain", None))
+                new_button.on_click(lambda: ui.navigate.to(NEW_DOMAIN_PATH))
 
     def _query(self) -> Mapping[str, Json]:
         self._requested_filters = self._filters.for_api()

@@ -15,7 +15,6 @@ from trunkline.client import Client
 from trunkline.console.console_state import CACHED_STATES
 from trunkline.console.drafts.storage import draft_paths
 from trunkline.console.event_markup import changed_answers
-from trunkline.console.forms.dialog import open_form
 from trunkline.console.i18n import Translator
 from trunkline.console.page import Page, PageContext
 from trunkline.console.pages.objects import UNAVAILABLE
@@ -45,7 +44,9 @@ async def build(ctx: PageContext) -> None:
     await _draw_drafts(ctx)
     figures = _Figures(ctx)
     await figures.follow(ctx)
-    _draw_new_buttons(ctx)
+    if ctx.state.has_domains and ctx.may_change("access_domain"):
+        with ui.element("p"):
+            _new_domain_button(ctx.t).props("flat dense")
     await draw_queries_by_line(ctx)
     show_changes = _draw_changes(ctx)
 
@@ -68,15 +69,11 @@ def _draw_welcome(ctx: PageContext) -> None:
             return
         advice = t("Set up the first one in a few steps: choose a scenario, then enter a domain name and your servers.")
         Text("p", advice)
-        ui.button(t("Get started"), icon="rocket_launch", on_click=lambda: ui.navigate.to("/begin")).props("unelevated")
+        _new_domain_button(t)
 
 
-def _draw_new_buttons(ctx: PageContext) -> None:
-    if ctx.may_change("access_domain"):
-        with ui.element("p").classes("row"):
-            new_button = ui.button(ctx.t("New access domain"), icon="add").props("flat dense")
-            new_button.on_click(lambda: open_form(ctx, "access_domain", None))
-            ui.link(ctx.t("Presets"), "/begin")
+def _new_domain_button(t: Translator) -> ui.button:
+    return ui.button(t("New access domain"), icon="add", on_click=lambda: ui.navigate.to(formatting.NEW_DOMAIN_PATH))
 
 
 async def _draw_drafts(ctx: PageContext) -> None:

@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
-from typing import Any
 
 from nicegui import ui
 
-from trunkline.client import Json, StatusPage
+from trunkline.client import StatusPage
 from trunkline.console.drafts.zone import read_servers
 from trunkline.console.page import Group, Page, PageContext
 from trunkline.console.parts.data_table import Cell, StatusPager, TableRows, draw_table
@@ -16,10 +15,9 @@ from trunkline.console.parts.formatting import object_path
 from trunkline.console.parts.markup import html_tag
 from trunkline.console.parts.widgets import Text, search_input
 from trunkline.console.unsaved_input import leave_page
+from trunkline.console.zone.new_zone import NameServerInputs
 from trunkline.documents.reading.read import read_document
-from trunkline.documents.zones.targets import nameserver_problems
 from trunkline.documents.zones.zone import Zone
-from trunkline.errors import DocumentError, Problem
 from trunkline.results.status import ZoneStatus
 
 
@@ -54,25 +52,16 @@ async def _new_zone(ctx: PageContext) -> None:
 
     def draw(fields: Fields) -> Callable[[], Awaitable[str]]:
         name = fields.text("name", t("Domain name"), hint="example.com").props("autofocus")
-        # In `first_document`, record 0 is the NS record, and record 1 has the address of the name server.
-        server = fields.text(
-            "records.0", t("Name server"), value="ns1", hint=t("A name without a final dot is in this zone.")
-        )
-        address = fields.text("records.1", t("Name server address"), hint="192.0.2.53")
+        name_server = NameServerInputs(t, fields)
         hint = t("IP addresses, separated by commas. The records are then transferred from these servers.")
         primaries = fields.text("primaries", t("Primary servers"), hint=hint)
 
         async def create() -> str:
             if primary_servers := read_servers(primaries.value):
                 document = {"name": name.value.strip(), "primaries": primary_servers}
+                zone = read_document(Zone, document, locate=lambda path: "")
             else:
-                document = first_document(name.value, server.value, address.value)
-            zone = read_document(Zone, document, locate=lambda path: "")
-            if not address.value.strip():  # a name server inside the zone needs an address
-                reasons = [problem.reason for problem in nameserver_problems(zone.contents)]
-                problems = [Problem(place="", field="records.1", reason=reason) for reason in reasons]
-                if problems:
-                    raise DocumentError(problems)
+                zone = name_server.zone(name.value)
             await ctx.write(ctx.client.put, zone, why=t("new zone, created in the console"), expected=0)
             return zone.name
 
@@ -81,15 +70,6 @@ async def _new_zone(ctx: PageContext) -> None:
 
     if name := await fill_in(ctx, t("New zone"), t("Create"), draw):
         leave_page(object_path("zone", name))
-
-
-def first_document(name: str, server: str, address: str) -> dict[str, Any]:
-    """A zone with one name server, and the server's address if it is given."""
-    records: list[Json] = [{"name": "@", "type": "NS", "data": [server.strip()]}]
-    if address.strip():
-        record_type = "AAAA" if ":" in address else "A"
-        records.append({"name": server.strip(), "type": record_type, "data": [address.strip()]})
-    return {"name": name.strip(), "records": records}
 
 
 PAGE = Page("/zones", "Zones", "dns", build, position=13, group=Group.OBJECTS)

@@ -19,7 +19,8 @@ from trunkline.console.parts.markup import MarkupElement, html_tag
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import dialog_buttons, dialog_result, titled_dialog
 from trunkline.documents.words import items_of
-from trunkline.errors import DocumentError, TrunklineError
+from trunkline.errors import DocumentError, Problem, TrunklineError
+from trunkline.reasons.reason import Reason
 
 MAX_OFFERED_NAMES = 50
 """How many names a select offers at a time. The node does the search, because the browser cannot hold all names."""
@@ -103,6 +104,11 @@ class Fields:
         while field and field not in self._fields:
             field = field.rpartition(".")[0]
         return self._fields.get(field)
+
+
+def field_error(field: str, message: str) -> DocumentError:
+    """An error that `Fields` shows at the input of `field`. `message` is already translated."""
+    return DocumentError([Problem(place="", field=field, reason=Reason("text", text=message))])
 
 
 def read_number(text: str) -> int | float | str:

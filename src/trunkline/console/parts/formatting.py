@@ -60,6 +60,8 @@ def shorten_list(items: Sequence[object]) -> str:
     return ", ".join(map(str, items[:MAX_LISTED])) + more
 
 
+NEW_DOMAIN_PATH = "/domains/new"
+
 OBJECT_PATHS: Mapping[str, str] = {"pool": "/pools", "address": "/addresses", "monitor": "/monitors"}
 """Kind → path of its list. The pages of its documents are below it."""
 

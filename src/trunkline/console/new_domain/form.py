@@ -1,0 +1,263 @@
+"""The form of a new access domain: scenario, name and zone, servers, health check, and what will be created."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Callable
+from functools import partial
+
+from nicegui import ui
+
+from trunkline.client import Json
+from trunkline.console.console_state import ConsoleState
+from trunkline.console.drafts.draft import Change, Draft, members
+from trunkline.console.drafts.session import apply_draft
+from trunkline.console.forms.dialog import PREVIEW_DELAY
+from trunkline.console.labels.layout import RECORD_TYPES
+from trunkline.console.new_domain.hosted_zone import hosted_zone, likely_zone
+from trunkline.console.new_domain.own_pools import OwnPools
+from trunkline.console.new_domain.scenario_inputs import TEXTS, ScenarioInputs
+from trunkline.console.page import PageContext
+from trunkline.console.parts.data_table import Cell, draw_row, draw_table
+from trunkline.console.parts.fields import Fields, field_error, read_number
+from trunkline.console.parts.formatting import document_title
+from trunkline.console.parts.refresh import RefreshTask
+from trunkline.console.parts.widgets import Text, named, panel
+from trunkline.console.previews.confirm import confirm_action
+from trunkline.console.unsaved_input import leave_page
+from trunkline.console.zone.new_zone import NameServerInputs
+from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.dns_name import normalize_hosted_name, with_parents
+from trunkline.documents.pool import Address
+from trunkline.errors import DocumentError, Problem, TrunklineError
+from trunkline.reasons.reason import reason_of
+from trunkline.scenarios.presets import SCENARIOS
+
+EMPTY = "custom"
+"""The code of the scenario without pools."""
+
+PROTOCOLS = {"http": "HTTP", "https": "HTTPS", "tcp": "TCP", "ping": "Ping"}
+
+
+class NewDomainForm:
+    """Creates a disabled access domain with all its objects in one write, and then calls `created` with it."""
+
+    def __init__(self, ctx: PageContext, created: Callable[[AccessDomain], None]) -> None:
+        self._ctx = ctx
+        self._t = ctx.t
+        t = ctx.t
+        self._created = created
+        self._scenario = ""
+        self._has_input = False
+        self._shows_errors = False  # errors appear only after an attempt to create
+        self._suggested_zone = ""
+        self._creating = asyncio.Lock()
+        self._refresh = RefreshTask(self._update_after_pause)
+        with panel(t("Scenario")), named(ui.element("div"), t("Scenario")).classes("presets").props("role=group"):
+            self._buttons = {code: self._draw_scenario(code) for code in TEXTS}
+        with ui.element("section").classes("panel filled-in new-domain").set_visibility(False) as self._panel:
+            self._fields = Fields(t)
+            self._draw_name()
+            Text("h2", t("Servers"))
+            self._scenario_inputs = ScenarioInputs(ctx, self._fields, self._changed)
+            self._own_pools = OwnPools(ctx, self._changed)
+            self._draw_check()
+            self._summary = ui.element("div").classes("new-objects").props("aria-live=polite")
+            with ui.element("div").classes("actions"):
+                ui.button(t("Cancel"), on_click=self._cancel).props("flat")
+                ui.button(t("Create"), on_click=self._create)
+
+    def _draw_scenario(self, code: str) -> ui.element:
+        title, summary = TEXTS[code]
+        with ui.element("button").classes("preset").props("type=button aria-pressed=false") as button:
+            Text("strong", self._t(title))
+            Text("span", self._t(summary), "quiet")
+        return button.on("click", partial(self._choose, code), args=[])
+
+    def _draw_name(self) -> None:
+        t = self._t
+        fields = self._fields
+        Text("h2", t("Name"))
+        with ui.element("div").classes("form-fields"):
+            self._name = fields.text("name", t("Domain name"), hint=t("such as www.example.com"))
+            types = {code: t(label) for code, label in RECORD_TYPES.items()}
+            self._type = fields.add("type", ui.select(types, label=t("Record type"), value="A"))
+        self._zone_note = Text("p", classes="quiet").props("role=status")
+        with ui.element("div").classes("form-fields") as self._new_zone:
+            self._zone = fields.text("zone", t("New zone"))
+            self._name_server = NameServerInputs(t, fields)
+        status = self._ctx.state.status
+        self._new_zone.set_visibility(not (status and status.documents.get("zones")))
+        self._name.on_value_change(self._suggest_zone)
+        for control in (self._name, self._type, self._zone, self._name_server.server, self._name_server.address):
+            control.on_value_change(self._changed)
+
+    def _draw_check(self) -> None:
+        t = self._t
+        with ui.element("div") as self._check:
+            Text("h2", t("Health check"))
+            with ui.element("div").classes("form-fields"):
+                self._protocol = self._fields.add("protocol", ui.select(PROTOCOLS, label=t("Protocol"), value="http"))
+                self._port = self._fields.text("port", t("Port"), hint=t("empty: the usual one"))
+                self._path = self._fields.text("path", t("Path"), value="/")
+        for control in (self._protocol, self._port, self._path):
+            control.on_value_change(self._changed)
+
+    def _choose(self, scenario: str) -> None:
+        self._scenario = scenario
+        for code, button in self._buttons.items():
+            button.props(f"aria-pressed={'true' if code == scenario else 'false'}")
+        is_empty = scenario == EMPTY
+        self._scenario_inputs.choose(SCENARIOS[scenario])
+        self._scenario_inputs.box.set_visibility(not is_empty)
+        self._own_pools.box.set_visibility(is_empty)
+        protocols = PROTOCOLS | {"": self._t("None: no failover")} if is_empty else PROTOCOLS
+        self._protocol.set_options(protocols, value=self._protocol.value or "http")
+        self._panel.set_visibility(True)
+        self._show_applicable()
+        self._name.run_method("focus")
+
+    def _suggest_zone(self) -> None:
+        """Fills in the zone for the typed name, unless the user has typed another zone."""
+        if self._zone.value in ("", self._suggested_zone):
+            self._suggested_zone = likely_zone(self._name.value)
+            self._zone.set_value(self._suggested_zone)
+
+    def _changed(self) -> None:
+        self._has_input = True
+        self._show_applicable()
+
+    def _show_applicable(self) -> None:
+        self._own_pools.values["type"] = self._type.value
+        self._check.set_visibility(self._scenario != EMPTY or bool(self._own_pools.unmonitored_addresses()))
+        self._port.set_visibility(self._protocol.value not in ("", "ping"))
+        self._path.set_visibility(self._protocol.value in ("http", "https"))
+        self._refresh.request()
+
+    async def _update_after_pause(self) -> None:
+        await asyncio.sleep(PREVIEW_DELAY)
+        if not self._creating.locked():
+            await self._preview()
+
+    def _domain_name(self, field: str, control: ui.input) -> str:
+        """The normalized name in an input. Raises DocumentError."""
+        if not control.value.strip():
+            raise field_error(field, self._t("Enter a domain name."))
+        try:
+            return normalize_hosted_name(control.value.strip())
+        except ValueError as error:
+            raise DocumentError([Problem("", field, reason_of(error))]) from None
+
+    def _check_fields(self) -> dict[str, Json]:
+        """The fields of the monitor; empty if the user wants none."""
+        values = {"protocol": self._protocol.value}
+        if self._port.visible:
+            values["port"] = read_number(self._port.value)
+        if self._path.visible:
+            values["path"] = self._path.value.strip()
+        return {name: value for name, value in values.items() if value != ""}
+
+    async def _draft(self) -> Draft:
+        """All objects to create. Also shows whether the name needs a new zone. Raises TrunklineError."""
+        t = self._t
+        name = self._domain_name("name", self._name)
+        zone = await hosted_zone(self._ctx, name)
+        self._new_zone.set_visibility(not zone)
+        self._zone_note.set_text(
+            t("The name is in the hosted zone {zone}.", zone=zone)
+            if zone
+            else t("No hosted zone contains this name, so its zone is created too.")
+        )
+        new_zone = Draft()
+        if not zone:
+            zone = self._domain_name("zone", self._zone)
+            if zone not in with_parents(name):
+                raise field_error("zone", t("{name} is not in the zone {zone}.", name=name, zone=zone))
+            new_zone = new_zone.with_change(Change(None, self._name_server.zone(zone)))
+        inputs = self._own_pools if self._scenario == EMPTY else self._scenario_inputs
+        return (
+            await inputs.draft({"name": name, "type": self._type.value, "zone": zone}, self._check_fields()) | new_zone
+        )
+
+    async def _preview(self) -> tuple[Draft, ConsoleState] | None:
+        """Shows what would be created, or the errors. Returns the draft and the existing objects that it uses."""
+        try:
+            draft = await self._draft()
+            await self._ctx.call(self._ctx.client.plan, draft.documents())
+            state = await self._ctx.read_documents(draft.used())
+        except TrunklineError as error:
+            self._summary.clear()
+            if self._shows_errors:
+                self._show_error(error)
+            return None
+        self._clear_errors()
+        with self._summary.clear():
+            self._draw_summary(draft, draft.applied_to(state))
+        return draft, state
+
+    def _clear_errors(self) -> None:
+        self._fields.clear_errors()
+        self._own_pools.controls.fields.clear_errors()
+
+    def _show_error(self, error: TrunklineError) -> None:
+        self._clear_errors()
+        fields = [problem.field for problem in error.problems] if isinstance(error, DocumentError) else []
+        if self._scenario == EMPTY and any(field.partition(".")[0] in OWN_POOLS_FIELDS for field in fields):
+            self._own_pools.controls.show_error(error)
+        else:
+            self._fields.show_error(error)
+            self._scenario_inputs.reveal_errors()
+
+    def _draw_summary(self, draft: Draft, planned: ConsoleState) -> None:
+        """Draws a row for each pool, and a sentence about the new zone and monitors."""
+        t = self._t
+        domain = _domain_of(draft)
+        Text("h2", t("Preview"))
+        with draw_table((t("Pool"), t("Lines"), t("Addresses"))).set_visibility(bool(domain.pools)):
+            for reference, pool in zip(domain.pools, members(domain), strict=True):
+                addresses = [planned.documents.get(id) for id in members(planned.documents.get(pool))]
+                endpoints = ", ".join(address.shown_endpoint for address in addresses if isinstance(address, Address))
+                lines = t(", ").join(map(t.line, reference.lines)) or t("Everyone")
+                draw_row(Cell(reference.pool, tag="th"), lines, Cell(endpoints, "answer"))
+        if others := [document_title(t, *id) for id in draft.changes if id.kind in ("zone", "monitor")]:
+            Text("p", t("Also new: {objects}", objects=t(", ").join(others)))
+        Text("p", t("The access domain stays disabled until you enable it in the next step."), "quiet")
+
+    async def _create(self) -> None:
+        """Writes all objects. A second click is ignored while the write runs."""
+        if self._creating.locked():
+            return
+        async with self._creating:
+            self._shows_errors = True
+            if self._scenario == EMPTY and not await self._own_pools.controls.finish():
+                return
+            if previewed := await self._preview():
+                draft, state = previewed
+                try:
+                    await apply_draft(self._ctx, draft, state, self._t("new access domain, created in the console"))
+                except TrunklineError as error:
+                    self._show_error(error)
+                else:
+                    self._created(_domain_of(draft))
+                    return
+            ui.run_javascript(SHOW_FIRST_ERROR)
+
+    async def _cancel(self) -> None:
+        t = self._t
+        warning = t("Nothing has been created yet.")
+        if not self._has_input or await confirm_action(t, t("Discard your input?"), warning, t("Discard")):
+            leave_page("/domains")
+
+
+OWN_POOLS_FIELDS = AccessDomain.model_fields.keys() - {"name", "type"}
+"""The fields whose inputs belong to `OwnPools`."""
+
+SHOW_FIRST_ERROR = """setTimeout(() => {
+  const error = document.querySelector(".new-domain .q-field--error input, .new-domain .refused:not(:empty)");
+  error?.scrollIntoView({block: "center"});
+  error?.focus();
+}, 60)"""
+
+
+def _domain_of(draft: Draft) -> AccessDomain:
+    return next(document for document in draft.documents() if isinstance(document, AccessDomain))

@@ -1,0 +1,118 @@
+"""The steps after an access domain was created: enable it, check its answers, and send users to it."""
+
+from __future__ import annotations
+
+import shlex
+
+from nicegui import ui
+
+from trunkline.console.console_state import ConsoleState, DocumentId
+from trunkline.console.diagnostics.query_form import page_url
+from trunkline.console.new_domain.hosted_zone import delegation_records, hosted_zone
+from trunkline.console.page import PageContext
+from trunkline.console.parts.data_table import Cell, TableRows, draw_table
+from trunkline.console.parts.formatting import object_path
+from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask
+from trunkline.console.parts.state import UNKNOWN, chip, state_of
+from trunkline.console.parts.widgets import Text, copy_button, panel
+from trunkline.console.previews.confirm import confirm_write, draw_warning
+from trunkline.documents.access_domain import AccessDomain
+from trunkline.reasons.reason import Reason
+from trunkline.results.diagnostics import ProbeRow
+from trunkline.results.status import AddressStatus
+
+
+class GoingLive:
+    """Shows the health of the servers and a button that enables the access domain. Once that is enabled, it also shows
+    the answers and the records to add elsewhere."""
+
+    def __init__(self, ctx: PageContext, domain: AccessDomain) -> None:
+        self._ctx = ctx
+        self._t = ctx.t
+        t = ctx.t
+        self._domain = domain
+        self._id = DocumentId.of(domain)
+        self._queried_name = domain.name.replace("*", "any", 1)
+        self._probe = RefreshTask(self._read_answers)
+        with panel(t("{name} was created", name=domain.name)):
+            titles = t("Address"), t("State"), t("Reason")
+            self._addresses = TableRows[str, AddressStatus](draw_table(titles), self._address_cells)
+            with ui.element("div").classes("actions") as self._enabling:
+                Text("p", t("Enable the name when its servers are up."), "quiet")
+                ui.button(t("Enable {name}", name=domain.name), on_click=self._enable).props("autofocus")
+        self._live = ui.element("div").classes("new-domain").props("aria-live=polite")
+        with self._live, panel(t("Check the answers")):
+            titles = t("Line"), t("Client"), t("Answer")
+            self._answers = TableRows[str, ProbeRow](draw_table(titles), self._answer_cells)
+            self._dig = self._draw_copyable(t("Run on the node's machine")).props("autogrow")
+        with ui.element("p").classes("row related-links"):
+            ui.link(t("Open {name}", name=domain.name), object_path(*self._id))
+            ui.link(t("Probe"), page_url("/probe", {"name": self._queried_name, "type": domain.type}))
+
+    async def start(self) -> None:
+        """Draws the records to add, and follows the node."""
+        t = self._t
+        zone = await hosted_zone(self._ctx, self._domain.name)
+        records, without_address = await delegation_records(self._ctx, zone)
+        with self._live, panel(t("Send users to it")):
+            Text("p", t("Unless {zone} is delegated already, add these records at its registrar or parent.", zone=zone))
+            self._draw_copyable(t("Delegation"), *records).props("wrap=off")
+            for server in without_address:
+                draw_warning(t.reason(Reason("nameserver_without_address", name=server)))
+            Text("p", t("Then, to use it for a name that is hosted elsewhere, add a CNAME record in that name's zone."))
+            self._draw_copyable("CNAME", f"www CNAME {self._queried_name}.").props("wrap=off")
+        await DocumentUpdates(self._ctx, lambda: [self._id], self._show).follow(self._ctx)
+
+    def _draw_copyable(self, label: str, *lines: str) -> ui.textarea:
+        with ui.element("div").classes("copyable"):
+            field = ui.textarea(label, value="\n".join(lines)).props(f"readonly rows={len(lines) or 1}").classes("mono")
+            copy_button(self._t, field, Text("span").props("role=status"))
+        return field
+
+    def _show(self, state: ConsoleState) -> None:
+        self._addresses.show({row.name: row for row in state.addresses})
+        domain = state.documents.get(self._id)
+        self._enabling.set_visibility(isinstance(domain, AccessDomain) and not domain.enabled)
+        self._live.set_visibility(isinstance(domain, AccessDomain) and domain.enabled)
+        if self._live.visible:
+            self._probe.request()
+
+    def _address_cells(self, row: AddressStatus) -> tuple[str | Cell, ...]:
+        awaits_first_check = bool(row.tasks) and not any(task.state for task in row.tasks)
+        state = UNKNOWN if awaits_first_check else state_of(row)
+        return Cell(row.name, tag="th"), chip(self._t, state), self._t.reason(row.reason)
+
+    def _answer_cells(self, row: ProbeRow) -> tuple[str | Cell, ...]:
+        answer = ", ".join(row.answer) or row.rcode
+        return Cell(self._t.line(row.line), tag="th"), Cell(row.asker, "mono"), Cell(answer, "answer")
+
+    async def _enable(self) -> None:
+        """Enables the access domain. Shows a preview first if that has warnings, or replaces records of the zone."""
+        ctx = self._ctx
+        fetched = await ctx.get(AccessDomain, self._id.key)
+        enabled = fetched.body.model_copy(update={"enabled": True})
+        plan = await ctx.call(ctx.client.plan, [enabled])
+        reason = self._t("new access domain, created in the console")
+        if plan.warnings or any(row.before for row in plan.answers):
+            await confirm_write(ctx, plan, ctx.client.put, enabled, reason=reason, expected=fetched.revision)
+        else:
+            await ctx.write(ctx.client.put, enabled, why=reason, expected=fetched.revision)
+
+    async def _read_answers(self) -> None:
+        domain = self._domain
+        rows = await self._ctx.call(self._ctx.client.probe, self._queried_name, domain.type)
+        lines = {"default", *(line for reference in domain.pools for line in reference.lines)}
+        rows_by_line = {row.line: row for row in rows if row.line in lines}
+        self._answers.show(rows_by_line)
+        status = self._ctx.state.status
+        if status and status.dns and rows_by_line:
+            first_row = next(iter(rows_by_line.values()))
+            self._dig.set_value(dig_command(status.dns[0], self._queried_name, domain.type, first_row.asker))
+
+
+def dig_command(listening_at: str, name: str, type_: str, client: str) -> str:
+    """The command that queries a node from its own machine, on behalf of `client`."""
+    host, _, port = listening_at.rpartition(":")
+    host = host.strip("[]")
+    server = {"0.0.0.0": "127.0.0.1", "::": "::1"}.get(host, host)
+    return shlex.join(["dig", f"@{server}", "-p", port, "-q", name, "-t", type_, "+short", f"+subnet={client}"])

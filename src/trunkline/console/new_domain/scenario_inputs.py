@@ -1,0 +1,152 @@
+"""The texts of the scenarios, and the inputs for their parameters."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+
+from nicegui import ui
+
+from trunkline.client import Json
+from trunkline.console.console_state import stored_documents
+from trunkline.console.drafts.draft import Change, Draft
+from trunkline.console.labels.layout import SEQUENCE_MODE, Field
+from trunkline.console.page import PageContext
+from trunkline.console.parts.fields import Fields, Schema, field_error
+from trunkline.console.parts.widgets import Text
+from trunkline.documents.words import items_of, plain_punctuation
+from trunkline.errors import DocumentError
+from trunkline.scenarios.scenario import Scenario, schema_of
+
+TEXTS = {
+    "multi_isp": (
+        "Routing by carrier",
+        "One data centre on several carriers (ISPs). Users get the address on their own, or another while it is down.",
+    ),
+    "active_standby": (
+        "Active-standby failover",
+        "All users get the primary data centre, or the standby while the primary is down.",
+    ),
+    "active_active": (
+        "Active-active load balancing",
+        "Traffic is distributed by weight among the data centres that are up.",
+    ),
+    "active_standby_multi_isp": (
+        "Active-standby failover for each carrier",
+        "Both data centres have addresses on each carrier. Each carrier fails over on its own.",
+    ),
+    "active_active_multi_isp": (
+        "Active-active load balancing for each carrier",
+        "On each carrier, traffic is distributed by weight among the data centres.",
+    ),
+    "health_check_only": (
+        "Health checks and alerts only",
+        "All addresses are returned in rotation. Failed checks send alerts and change no answers.",
+    ),
+    "custom": ("Empty access domain", "Choose the policy and the pools yourself, existing or new ones."),
+}
+"""The title and the summary of each scenario, in the order of the page."""
+
+MAIN_FIELDS = (
+    Field("mobile", "China Mobile addresses"),
+    Field("telecom", "China Telecom addresses"),
+    Field("unicom", "China Unicom addresses"),
+    Field("primary", "Primary addresses"),
+    Field("standby", "Standby addresses"),
+    Field("primary_mobile", "Primary on China Mobile"),
+    Field("primary_telecom", "Primary on China Telecom"),
+    Field("primary_unicom", "Primary on China Unicom"),
+    Field("standby_mobile", "Standby on China Mobile"),
+    Field("standby_telecom", "Standby on China Telecom"),
+    Field("standby_unicom", "Standby on China Unicom"),
+    Field("addresses", "Addresses"),
+    Field("centres", "Addresses"),
+    Field("weights", "Weights of the data centres", "such as 3, 1; empty: equal"),
+    SEQUENCE_MODE,
+)
+
+MORE_FIELDS = (
+    Field("ttl", "TTL", "empty: 60 s"),
+    Field("pool_names", "Pool names", "in the order of the table below, separated by commas"),
+    Field("prefix", "Beginning of the objects' names", "empty: from the domain name"),
+)
+
+
+class ScenarioInputs:
+    """The inputs of all scenarios. Only those of the chosen one are visible, so typed text survives another choice."""
+
+    def __init__(self, ctx: PageContext, fields: Fields, changed: Callable[[], None]) -> None:
+        self._ctx = ctx
+        self._fields = fields
+        self._inputs: dict[str, ui.input | ui.select] = {}
+        with ui.element("div").classes("form-fields") as self.box:
+            self._hint = Text("p", classes="quiet whole-row")
+            for field in MAIN_FIELDS:
+                self._draw(field, changed)
+            with ui.element("details").classes("more whole-row") as self._more:
+                Text("summary", ctx.t("More"))
+                with ui.element("div").classes("form-fields"):
+                    for field in MORE_FIELDS:
+                        self._draw(field, changed)
+
+    def _draw(self, field: Field, changed: Callable[[], None]) -> None:
+        t = self._ctx.t
+        control: ui.input | ui.select
+        if field.choices:
+            choices = {choice: t(label) for choice, label in field.choices.items()}
+            control = self._fields.add(field.name, ui.select(choices, label=t(field.label), value=next(iter(choices))))
+        else:
+            control = self._fields.text(field.name, t(field.label), hint=t(field.hint))
+        self._inputs[field.name] = control.on_value_change(changed)
+
+    def choose(self, scenario: type[Scenario]) -> None:
+        """Shows the inputs of the scenario."""
+        t = self._ctx.t
+        self._scenario = scenario
+        self._schemas = Schema.of(schema_of(scenario)).properties
+        for name, control in self._inputs.items():
+            control.set_visibility(name in self._schemas)
+        if "weights" in self._schemas:
+            self._hint.set_text(t("Commas separate servers, semicolons data centres: 192.0.2.1, 192.0.2.2; 192.0.2.3"))
+        else:
+            self._hint.set_text(t("IP addresses or domain names, separated by commas."))
+
+    def reveal_errors(self) -> None:
+        """Opens "More" if an input in it shows an error."""
+        if self._fields.has_error(*(field.name for field in MORE_FIELDS)):
+            self._more.props("open")
+
+    async def draft(self, domain: Mapping[str, Json], check: Mapping[str, Json]) -> Draft:
+        """The objects of the scenario. `domain` has name, type and zone, `check` the fields of the monitor. Raises
+        TrunklineError."""
+        values = {name: parse_input(self._schemas[name], self._inputs[name].value) for name in self._visible_names()}
+        values["pool_names"] = items_of(self._inputs["pool_names"].value)  # a name may contain spaces
+        parameters = {name: value for name, value in values.items() if value not in (None, [])}
+        missing = [name for name in self._scenario.servers if name not in parameters]
+        if missing and (self._scenario.needs_all or len(missing) == len(self._scenario.servers)):
+            raise field_error(missing[0], self._ctx.t("Enter at least one address."))
+        parameters |= {**domain, **check}
+        try:
+            return await self._dry_run(parameters)
+        except DocumentError as error:
+            if not any(problem.field == "prefix" for problem in error.problems):
+                raise
+        # The default prefix is the first label, and another zone has a name with the same first label.
+        return await self._dry_run({"prefix": f"{domain['name']} {domain['type']}", **parameters})
+
+    def _visible_names(self) -> list[str]:
+        return [name for name in self._inputs if name in self._schemas]
+
+    async def _dry_run(self, parameters: Mapping[str, Json]) -> Draft:
+        result = await self._ctx.call(self._ctx.client.set_up, self._scenario.code, parameters, dry_run=True)
+        return Draft({id: Change(None, document) for id, document in stored_documents(result.documents).items()})
+
+
+def parse_input(schema: Schema, text: str) -> Json:
+    """The value for the text of an input. For a list, `a, b` has two items; for a list of lists, `a, b; c` has two
+    lists. An empty input of any other type gives None."""
+    if schema.items is None:
+        return schema.read(text) if text.strip() else None
+    text = plain_punctuation(text)
+    is_list_of_lists = schema.items.items is not None
+    parts = text.split(";") if is_list_of_lists else text.replace(",", " ").replace(";", " ").split()
+    return [parse_input(schema.items, part) for part in parts if part.strip()]

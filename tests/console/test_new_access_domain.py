@@ -1,0 +1,219 @@
+"""New access domain: the tutorial on an empty node, mistakes, and an access domain with pools of one's own."""
+
+from __future__ import annotations
+
+import shlex
+import shutil
+import subprocess
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from playwright.sync_api import Browser, Locator, Page, expect
+
+from tests.console.conftest import TIMEOUT, Open
+from tests.console.console_server import READY, Console, TutorialConsole, running_console
+from tests.console.steps import IS_AS_WIDE_AS_THE_WINDOW, PHONE, enter, serious
+from tests.console.translated_steps import agree, button, in_both_languages
+from tests.support.ports import free_port
+from tests.support.processes import CLIENTS, MOBILE, TELECOM, UNICOM, running_node, running_servers
+from tests.support.waiting import eventually
+from trunkline.console.i18n import CHINESE, Translator
+from trunkline.console.new_domain.going_live import dig_command
+from trunkline.console.new_domain.hosted_zone import likely_zone
+from trunkline.console.new_domain.scenario_inputs import MAIN_FIELDS, MORE_FIELDS, TEXTS
+from trunkline.scenarios.presets import SCENARIOS
+
+NAME = "gtm.example.com"
+MAX_CLICKS = 10
+COUNT_CLICKS = "addEventListener('mousedown', () => sessionStorage.clicks = +(sessionStorage.clicks ?? 0) + 1, true)"
+
+
+def test_every_scenario_has_its_inputs_and_texts_in_both_languages() -> None:
+    assert TEXTS.keys() == SCENARIOS.keys()
+    servers = {name for scenario in SCENARIOS.values() for name in scenario.servers}
+    assert servers <= {field.name for field in MAIN_FIELDS}
+    labels = [(field.label, field.hint) for field in (*MAIN_FIELDS, *MORE_FIELDS)]
+    assert [text for texts in (*TEXTS.values(), *labels) for text in texts if text and text not in CHINESE] == []
+
+
+@pytest.mark.parametrize(
+    ("name", "zone"),
+    [
+        ("WWW.example.com.", "example.com"),
+        ("*.shop.example.com", "shop.example.com"),
+        ("example.com", "example.com"),
+        ("example.com.cn", "example.com.cn"),
+        ("www.example.com.cn", "example.com.cn"),
+    ],
+)
+def test_the_suggested_zone_is_the_parent_but_never_a_registry(name: str, zone: str) -> None:
+    assert likely_zone(name) == zone
+
+
+@pytest.mark.parametrize(
+    ("listening_at", "server"), [("0.0.0.0:53", "@127.0.0.1"), ("[::]:53", "@::1"), ("192.0.2.53:53", "@192.0.2.53")]
+)
+def test_dig_asks_where_the_node_listens_and_a_name_stays_one_word(listening_at: str, server: str) -> None:
+    words = shlex.split(dig_command(listening_at, r"a\$b.example.com", "A", "192.0.2.1"))
+    assert words[:6] == ["dig", server, "-p", "53", "-q", r"a\$b.example.com"]
+
+
+def field(page: Page | Locator, label: str) -> Locator:
+    return page.get_by_label(label, exact=True).filter(visible=True)
+
+
+def type_into(page: Page, label: str, text: str) -> None:
+    """Goes to an input with Tab, and types."""
+    control = field(page, label)
+    expect(control).to_be_visible()
+    for _ in range(20):
+        if control.evaluate("control => control === document.activeElement"):
+            page.keyboard.insert_text(text)
+            return
+        page.keyboard.press("Tab")
+    raise AssertionError(f"Tab does not lead to {label}")
+
+
+def choose_scenario(page: Page, t: Translator, title: str) -> None:
+    page.get_by_text(t(title), exact=True).click()
+    expect(field(page, t("Domain name"))).to_be_focused()
+
+
+def create(page: Page, t: Translator) -> None:
+    button(page, t("Create")).click()
+    page.wait_for_url("**/domains/new?created=*")
+    page.wait_for_function(READY)
+
+
+@pytest.fixture
+def page(browser: Browser, t: Translator) -> Iterator[Page]:
+    with browser.new_context(locale=t.language, reduced_motion="reduce") as context:
+        context.set_default_timeout(TIMEOUT)
+        context.add_init_script(COUNT_CLICKS)
+        yield context.new_page()
+
+
+@pytest.mark.skipif(not shutil.which("dig"), reason="needs dig")
+@in_both_languages
+def test_the_tutorial_takes_at_most_ten_clicks_on_an_empty_node(page: Page, t: Translator, tmp_path: Path) -> None:
+    port = free_port()
+    with running_servers(port) as servers, running_node(tmp_path / "state") as node:
+        eventually(node.is_ready)
+        with running_console(f"http://127.0.0.1:{node.http}", tmp_path / "state") as url, node.client() as client:
+            Console(url).open_page_as(page, "/", (node.state / "token").read_text().strip())
+            button(page, t("New access domain")).click()
+            page.wait_for_url("**/domains/new")
+            page.wait_for_function(READY)
+            choose_scenario(page, t, "Routing by carrier")
+            type_into(page, t("Domain name"), NAME)
+            expect(field(page, t("New zone"))).to_have_value("example.com")
+            for carrier, address in (("Mobile", MOBILE), ("Telecom", TELECOM), ("Unicom", UNICOM)):
+                type_into(page, t(f"China {carrier} addresses"), address)
+            page.get_by_text(t("More"), exact=True).filter(visible=True).click()
+            type_into(page, t("Pool names"), "Mobile, Telecom, Unicom, Global")
+            type_into(page, t("Port"), str(port))
+            button(page, t("Create")).click()
+            expect(page.locator(".q-field--error")).to_contain_text("ns1.example.com")  # as in New zone
+            type_into(page, t("Name server address"), "127.0.0.1")
+            pools = page.locator(".new-objects tbody tr")
+            expect(pools.locator("th")).to_have_text(["Mobile", "Telecom", "Unicom", "Global"])
+            expect(pools.last).to_contain_text(f"{MOBILE}, {TELECOM}, {UNICOM}")
+            assert serious(page) == []
+            writes_before = len(client.history())
+            create(page, t)
+            assert len(client.history()) == writes_before + 1
+            assert not client.get("access_domain", f"{NAME}/A").body["enabled"]
+            expect(page.locator(".chip.state-ok")).to_have_count(3)
+            button(page, t("Enable {name}", name=NAME)).click()
+
+            command = field(page, t("Run on the node's machine"))
+            expect(command).not_to_have_value("")
+            dig = subprocess.run(["sh", "-c", command.input_value()], capture_output=True, text=True, check=True)
+            assert dig.stdout.split() == [MOBILE]
+            expected = {"mobile": {MOBILE}, "telecom": {TELECOM}, "unicom": {UNICOM}, "default": {MOBILE}}
+            assert {line: node.ask(address, NAME) for line, address in CLIENTS.items()} == expected
+            expect(page.locator("td.answer")).to_have_text([MOBILE, TELECOM, UNICOM, MOBILE])
+            delegation = "example.com. NS ns1.example.com.\nns1.example.com. A 127.0.0.1"
+            expect(field(page, t("Delegation"))).to_have_value(delegation)
+            expect(field(page, "CNAME")).to_have_value(f"www CNAME {NAME}.")
+
+            client.patch("monitor", "gtm check", {"interval": 1, "timeout": 1, "evaluation_count": 1})
+            servers["mobile"].kill()
+            expect(page.locator("td.answer")).to_have_text([TELECOM, TELECOM, UNICOM, TELECOM])
+            assert node.ask(CLIENTS["mobile"], NAME) == {TELECOM}
+            page.locator("main").get_by_role("link", name=t("Probe")).click()
+            expect(page.locator("main")).to_contain_text(UNICOM)
+            assert 0 < int(page.evaluate("sessionStorage.clicks")) <= MAX_CLICKS
+
+
+@in_both_languages
+def test_mistakes_are_shown_at_their_field_and_cancel_asks(open_page: Open, t: Translator) -> None:
+    page = open_page("/domains/new", locale=t.language, viewport=PHONE)
+    error = page.locator(".q-field--error")
+    choose_scenario(page, t, "Active-standby failover")
+    button(page, t("Create")).click()
+    expect(error).to_contain_text(t("Enter a domain name."))
+    field(page, t("Domain name")).fill("new.example.com")
+    expect(page.get_by_text(t("The name is in the hosted zone {zone}.", zone="example.com"))).to_be_visible()
+    field(page, t("Primary addresses")).fill("127.0.1.1，127.0.1.2")
+    expect(error).to_contain_text(t("Standby addresses"))
+    field(page, t("Standby addresses")).fill("127.0.1.300")
+    expect(error).to_contain_text("127.0.1.300")
+    field(page, t("Standby addresses")).fill("127.0.1.3、127.0.1.4 127.0.1.5")
+    expect(page.locator("td.answer")).to_have_text(["127.0.1.1, 127.0.1.2", "127.0.1.3, 127.0.1.4, 127.0.1.5"])
+    assert page.evaluate(IS_AS_WIDE_AS_THE_WINDOW)
+    button(page, t("Cancel")).click()
+    question = page.get_by_role("alertdialog", name=t("Discard your input?"))
+    button(question, t("Cancel")).click()
+    expect(question).to_have_count(0)
+    expect(field(page, t("Domain name"))).to_have_value("new.example.com")
+    button(page, t("Cancel")).click()
+    button(question, t("Discard")).click()
+    page.wait_for_url("**/domains")
+
+
+def test_names_in_two_zones_may_begin_alike_and_replacing_records_has_a_preview(
+    open_page: Open, console: TutorialConsole
+) -> None:
+    t = Translator()
+    with console.tutorial.node.client() as client:
+        client.set_up("health_check_only", {"name": "ns1.example.net", "zone": "example.net", "addresses": [MOBILE]})
+    page = open_page("/domains/new")
+    choose_scenario(page, t, "Health checks and alerts only")
+    field(page, "Domain name").fill("ns1.example.com")
+    field(page, "Addresses").fill("127.0.1.1")
+    create(page, t)
+    button(page, "Enable ns1.example.com").click()
+    agree(page, t)
+    expect(page.locator("td.answer")).to_have_text(["127.0.1.1"])
+
+
+@in_both_languages
+def test_an_empty_access_domain_gets_its_zone_pools_and_a_monitor_in_one_write(
+    open_page: Open, console: TutorialConsole, t: Translator
+) -> None:
+    page = open_page("/domains/new", locale=t.language)
+    choose_scenario(page, t, "Empty access domain")
+    field(page, t("Domain name")).fill("www.example.org")
+    field(page, t("Name server")).fill("ns.example.net.")
+    enter(page.get_by_role("combobox", name=t("Add pool")), "Mobile")
+    button(page, t("New pool …")).click()
+    pool = page.get_by_role("dialog")
+    field(pool, t("Name")).fill("Berlin")
+    enter(pool.get_by_role("combobox", name=t("Add address: name or IP address")), "127.0.1.1")
+    button(pool, t("Add")).click()
+    expect(page.get_by_role("status").filter(has_text="Berlin")).to_be_visible()  # it got the line default
+    enter(page.get_by_role("combobox", name=t("Line for {name}", name="Mobile")), "global")
+    field(page, t("Port")).fill("8080")
+    create(page, t)
+    with console.tutorial.node.client() as client:
+        pools = client.get("access_domain", "www.example.org/A").body["pools"]
+        assert [(pool["pool"], pool["lines"]) for pool in pools] == [
+            ("Mobile", ["mobile", "default"]),
+            ("Berlin", ["default"]),
+        ]
+        (reference,) = client.get("address", "127.0.1.1").body["monitors"]
+        monitor = client.get("monitor", reference["monitor"])
+        assert monitor.body["port"] == 8080
+        assert monitor.revision == client.get("zone", "example.org").revision
