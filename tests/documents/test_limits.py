@@ -10,7 +10,7 @@ from trunkline.documents.config import Key
 from trunkline.documents.document import Document
 from trunkline.documents.settings import Settings
 from trunkline.lines.catalogue import catalogue
-from trunkline.store.document_codec import body_of
+from trunkline.store.document_codec import document_of, edit_of
 
 HOME = zone("example.com")
 NAMES = ["a", "b", "c"]
@@ -75,10 +75,14 @@ def test_the_defaults_allow_a_pool_for_each_line_with_a_shared_server_and_monito
     assert problems(HOME, monitor("web"), servers, address("spare", "2001:db8:1::1"), pools, everything, steered) == []
 
 
-def test_a_store_has_only_the_limits_that_an_operator_changed() -> None:
-    """So a release with other defaults applies them to stores of earlier releases."""
-    from_a_client = Settings.model_validate(limits(addresses_per_pool=7).model_dump(mode="json"))
-    assert body_of(from_a_client) == {"limits": {"addresses_per_pool": 7}}
+def test_settings_of_an_earlier_release_keep_their_limits() -> None:
+    stored = document_of("settings", "global", {"limits": {"addresses_per_pool": 7}})
+    assert (stored.limits.addresses_per_pool, stored.limits.references_per_address) == (7, 10)
+
+
+@pytest.mark.parametrize("settings", [Settings(), limits(references_per_address=10), limits(references_per_pool=3)])
+def test_stored_settings_are_read_as_they_were_written(settings: Settings) -> None:
+    assert document_of("settings", "global", edit_of(settings).body) == settings
 
 
 def test_equal_ports_count_once() -> None:

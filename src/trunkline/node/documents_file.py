@@ -21,7 +21,7 @@ from trunkline.reasons.reason import Reason
 from trunkline.runtime.logs import log
 from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, in_background
 from trunkline.store.contract import Contents, Revision, Store, StoredChange, StoredDocument, Write
-from trunkline.store.document_codec import body_of
+from trunkline.store.document_codec import stored_body_of
 from trunkline.store.json_object import JsonObject, encode
 from trunkline.store.text_diff import Replacement, apply_diff, diff_of
 
@@ -88,7 +88,7 @@ class DocumentsFile:
         the last writes. Those writes were acknowledged, and `config` may be their only copy."""
         if (self._journal.last() or 0) >= config.revision:
             return
-        rows = ((*key, config.revisions[key], body_of(document)) for key, document in config.documents.items())
+        rows = ((*key, config.revisions[key], stored_body_of(document)) for key, document in config.documents.items())
         try:
             self._journal.write(rows, config.revision)
         except OSError as error:

@@ -13,6 +13,7 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.reading.known_domains import domain_in_data
+from trunkline.documents.settings import Settings
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import StoreUnreadable
 from trunkline.store.contract import Body, Contents, Edit, StoredChange, Write
@@ -21,6 +22,17 @@ from trunkline.store.zone_text import zone_of, zone_text
 
 Parsed = Mapping[Key, tuple[Body, Document]]
 """By kind and key: a JSON body, and the document that it stands for. Such a body need not be parsed again."""
+
+UNSTORED_LIMITS = {
+    "pools_per_access_domain": 50,
+    "addresses_per_pool": 50,
+    "monitors_per_address": 10,
+    "ports_per_address": 5,
+    "references_per_monitor": 50,
+    "references_per_address": 10,
+}
+"""What a limit is if stored settings lack it. Earlier releases had these defaults, and left them out even if an
+operator had chosen them. Other values are always stored, so nodes of all releases read the same limits."""
 
 
 def edit_of(document: Document, expected: int | None = None) -> Edit:
@@ -33,7 +45,7 @@ def _text_of(document: Document) -> str:
         return zone_text(document)
     if type(document) is AccessDomain and not document.remark:
         return encode({**_body_of_settings(document.settings), "name": document.name})
-    return encode(body_of(document))
+    return encode(stored_body_of(document))
 
 
 @lru_cache(4096)
@@ -44,6 +56,14 @@ def _body_of_settings(settings: SharedSettings) -> Body:
 def body_of(document: Document) -> Body:
     """A document as a JSON object."""
     return document.without_defaults()
+
+
+def stored_body_of(document: Document) -> Body:
+    """A document as the JSON object from which `document_of` makes it again."""
+    body = document.without_defaults()
+    if isinstance(document, Settings):
+        body["limits"] = body.get("limits", {}) | {name: getattr(document.limits, name) for name in UNSTORED_LIMITS}
+    return body
 
 
 def config_of(contents: Contents, known: Config | None = None) -> Config:
@@ -110,6 +130,8 @@ def document_of(kind: str, key: str, body: Body, before: Config | None = None) -
         if earlier_zone and earlier_zone.is_large:
             return zone_of(body, earlier_zone)
         data = body.parse() if isinstance(body, JsonObject) else body
+        if kind == Settings.kind and isinstance(data.get("limits", {}), dict):
+            data = {**data, "limits": UNSTORED_LIMITS | data.get("limits", {})}
         domain = domain_in_data(data) if kind == AccessDomain.kind else None
         return domain or KINDS[kind].model_validate(data).compact()
     except ValidationError as error:
