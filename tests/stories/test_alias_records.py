@@ -13,6 +13,7 @@ import dns.update
 import pytest
 
 from tests.support import given
+from tests.support.name_server import name_server, response
 from tests.support.ports import free_port
 from tests.support.processes import running_node
 from tests.support.scripted_dns import scripted_dns
@@ -121,3 +122,16 @@ def test_an_alias_is_compared_by_its_addresses(node):
     assert ("other.compare.test", "AAAA") in provider.questions
     (difference,) = json.loads(done.stdout)["differences"]
     assert (difference["name"], difference["ours"]) == ("other.compare.test", ["192.0.2.1"])
+
+
+def test_an_alias_equals_a_cname_for_its_host(node):
+    def respond(query):
+        is_apex = query.question[0].name.to_text() == "cname.test."
+        return response(query, *(["CNAME a.example.net."] if is_apex else []))
+
+    with node.client() as client:
+        client.apply([given.zone("cname.test", given.records("@", "ALIAS", "a.example.net."))])
+    answer_becomes(node, "cname.test", "192.0.2.1")
+    with name_server(respond) as address:
+        done = node.run("compare", "cname.test", "--with", address, "--rate", "1000")
+    assert done.returncode == 0, done.stdout

@@ -118,6 +118,14 @@ def test_an_export_shows_lost_names_once_each_and_lines_without_clients(node, tm
     assert result["lines_without_clients"] == ["baidu"]
 
 
+def test_a_name_that_the_node_cannot_explain_does_not_stop_the_others(node, tmp_path):
+    export = tmp_path / "example.com.zone"
+    export.write_text("$TTL 60\n@ NS ns.example.net.\nhttp:shop A 192.0.2.1\n")
+    done = compare(node, provider(SAME), "--export", str(export), "--line", "default", "--draws", "1")
+    assert done.returncode == 13
+    assert "28 equal, 0 differ, 1 unanswered" in done.stdout
+
+
 def test_a_node_equals_itself_with_every_kind_of_answer(node):
     records = [
         given.records("to-weights", "CNAME", "weights", ttl=77),

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 from typing import Literal
 
 from trunkline.client import Client
-from trunkline.errors import NotFound
+from trunkline.errors import DocumentError, NotFound
 from trunkline.providers.compare.draws import Draws, Finding, count_records
 from trunkline.providers.compare.exported import Exported
 from trunkline.providers.compare.other_server import OtherAnswer, OtherServer, Patience, Question, ServerAddress
@@ -100,7 +100,12 @@ class Comparer:
         flattened_hosts: set[Record] = set()
         for type in name.queried_types:
             question = Question(name.name, type)
-            groups = self._draw_all(name, question, flattened_hosts)
+            try:
+                groups = self._draw_all(name, question, flattened_hosts)
+            except DocumentError:  # such as a name that looks like a URL; it must not stop the other names
+                lines = tuple(self._clients_for(name, type))
+                tally.unanswered.append(Unanswered(*question, lines, "the node's API refuses the name"))
+                break
             equivalents = [record for draws in groups for record in draws.expected.equivalents]
             flattened_hosts.update(record for record in equivalents if record.type == "CNAME")
             self._judge(name, question, groups, tally)

@@ -58,7 +58,7 @@ def unanswered(comparison: Comparison, server: str) -> Iterator[str]:
         questions_by_cause[question.cause].append(f"{question.name} {question.type}")
     for cause, questions in questions_by_cause.items():
         yield f"  not compared ({cause}): {_examples(questions)}"
-    if comparison.unanswered:
+    if comparison.unanswered and comparison.trouble:
         yield "  try a lower --rate, or another name server of the provider"
 
 
