@@ -122,7 +122,7 @@ def troubleshooting(reader: Reader) -> None:
     reader.environment["TRUNKLINE_STATE"] = ".trunkline"
     stop_mobile_server(reader, start_tutorial(reader))
     reader.paste("trunkline drain")
-    reader.run("trunkline override server-mobile clear")
+    reader.run("trunkline undrain server-mobile")
     reader.run(f"ln -s $PWD/.trunkline {STATE}")
     write_revisions(reader, 40)
     reader.paste("trunkline healthcheck")

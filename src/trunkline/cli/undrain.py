@@ -53,7 +53,8 @@ def undrain(
     def render(result: ApplyResult) -> Output:
         yield from _render_preview(plan)
         yield from (f"ended: {_subject(change)}" for change in result.documents)
-        yield from (Text(f"warning: {warning}", "yellow") for warning in result.warnings)
+        new_warnings = [warning for warning in result.warnings if warning not in plan.warnings]
+        yield from (Text(f"warning: {warning}", "yellow") for warning in new_warnings)
         yield f"revision {result.revision}: {effect_of(result)}"
         yield from _render_remaining(client, names, is_in_effect=result.published)
 
