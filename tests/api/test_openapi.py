@@ -52,7 +52,7 @@ OTHERS = {
     "/v1/line_table/diff", "/v1/line_table/agreement", "/v1/line_table/acts", "/v1/line_table/acts/{act}",
     "/v1/me", "/v1/logins",
     "/v1/logs/alerts", "/v1/logs/deliveries", "/v1/logs/switches", "/v1/logs/standings", "/v1/logs/tables",
-    "/v1/logs/moments", "/v1/undo",
+    "/v1/logs/moments", "/v1/undo", "/v1/undrain", "/v1/plan/undrain",
 }  # fmt: skip
 SCENARIO_ROUTES = {"/v1/scenarios", *(f"/v1/scenarios/{code}" for code in SCENARIOS)}
 

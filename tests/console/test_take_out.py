@@ -102,6 +102,10 @@ def test_a_server_is_silenced_drained_and_put_back_from_its_page(
     console.tutorial.servers["unicom"].kill()
     expect(page.locator(".object-reason")).to_contain_text(re.compile("(silenced until|静默至).*cable cut"))
     eventually(node.answers, lambda answers: answers["unicom"] == {MOBILE})
+    assert node.run("status", "--check").returncode == 0
+    console.go(page, "/")
+    expect(page.locator(".problems")).to_contain_text(re.compile(f"{t('Silenced')}.*cable cut", re.DOTALL))
+    console.go(page, PAGE)
     button(page, t("More")).click()
     expect(page.get_by_role("menuitem")).to_contain_text([t("Rename …"), t("Disable"), t("Force up …"), t("Delete …")])
     assert findings(page, ".q-menu") == []

@@ -12,6 +12,7 @@ from tests.support.given import addresses, availability, carriers, config, domai
 from tests.support.random_configs import Situation, situations
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
+from trunkline.documents.silence import Silence
 from trunkline.health.availability import Availability, domain_status
 from trunkline.reasons.flapping import Flaps
 from trunkline.results.problem_kinds import KINDS, rank
@@ -30,6 +31,8 @@ SERVERS = [
 ]
 T, U, D = ({"pool": name[0].upper(), "lines": [name]} for name in ("telecom", "unicom", "default"))
 REFUSED = "(connection refused)"
+SILENCE = Silence(name="u", reason="cable", expires=0, by="ann")
+SILENCED = "silenced until 1970-01-01 00:00:00 UTC by ann: cable"
 
 
 def names(count: int, *pools: Any, prefix: str = "n", **fields: Any) -> list[Document]:
@@ -109,6 +112,20 @@ def listed(documents: Config, down: Iterable[str], flapping: Mapping[str, Flaps]
                 f"failover: t down {REFUSED}: 10 access domains moved to d",
             ],
         ),
+        ([*names(3, T, U, D), SILENCE], "", []),
+        (
+            [*names(3, T, U, D), SILENCE],
+            "tu",
+            [
+                f"failover: t down {REFUSED}: 3 access domains moved to d",
+                f"silenced: u down {REFUSED}: 3 access domains moved to d; {SILENCED}",
+            ],
+        ),
+        (
+            [*names(1, "U"), SILENCE],
+            "u",
+            ["n0.example.com is down", f"outage: no working server for n0.example.com: u down {REFUSED}"],
+        ),
         (names(3, "U", enabled=False), "u", [f"spare: u down {REFUSED}: no answer changes"]),
     ],
 )
@@ -133,6 +150,11 @@ def test_each_cause_is_one_row_and_the_worst_comes_first(
 def test_a_flapping_server_is_listed_whether_it_is_up_or_down(pools: tuple[Any, ...], down: str, expected: str) -> None:
     rows = listed(config(SERVERS, names(1, *pools)), down, {"u": Flaps(12, 100.0, 390.0)})
     assert [row for row in rows if ": " in row] == [expected]
+
+
+def test_a_silenced_server_that_flaps_is_listed_as_silenced() -> None:
+    rows = listed(config(SERVERS, names(1, T, U, D), SILENCE), "", {"u": Flaps(12, 100.0, 390.0)})
+    assert rows == [f"silenced: u is flapping, 12 changes in 5 min; {SILENCED}"]
 
 
 def test_critical_kinds_come_before_warnings_and_planned_work() -> None:

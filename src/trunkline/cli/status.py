@@ -36,7 +36,10 @@ All = Annotated[bool, typer.Option("--all", help="Show all problems, with their 
 
 Check = Annotated[
     bool,
-    typer.Option("--check", help=f"Exit with code {TEST_FAILED} if anything is wrong. Planned work does not count."),
+    typer.Option(
+        "--check",
+        help=f"Exit with code {TEST_FAILED} if anything is wrong. Planned work and silenced failures do not count.",
+    ),
 ]
 
 

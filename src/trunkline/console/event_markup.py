@@ -18,6 +18,7 @@ from trunkline.console.parts.state import (
     FLAPPING,
     FORCED_DOWN,
     FORCED_UP,
+    SILENCED,
     State,
     chip,
     state_of,
@@ -51,7 +52,6 @@ CRITICAL = State("down", "cancel", "Critical")
 WARNING = State("partly", "error", "Warning")
 RESOLVED = State("ok", "check_circle", "Resolved")
 PLANNED = State("drained", "exit_to_app", "Maintenance")
-SILENCED = State("drained", "notifications_off", "Silenced")
 ANSWERS = State("unknown", "alt_route", "Answers")
 WRITE = State("unknown", "edit", "Configuration")
 

@@ -17,10 +17,10 @@ from trunkline.console.parts.formatting import object_path
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon, item, span
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import duration
-from trunkline.console.parts.state import DOWN, DRAINING, FAILED_OVER, FLAPPING, State, chip
+from trunkline.console.parts.state import DOWN, DRAINING, FAILED_OVER, FLAPPING, SILENCED, State, chip
 from trunkline.console.parts.widgets import Text, on_page
-from trunkline.console.take_out.actions import put_back
-from trunkline.console.take_out.drain import override_address
+from trunkline.console.take_out.actions import end_silence, put_back, silence_address
+from trunkline.console.take_out.drain import drain_address
 from trunkline.results.problems import ListedProblem, ProblemList
 
 MAX_COLLAPSED_ROWS = 6
@@ -43,6 +43,7 @@ LABELS = {
     "failover": FAILED_OVER,
     "spare": State("partly", "error", "No effect"),
     "notice": State("partly", "error", "Warning"),
+    "silenced": SILENCED,
     "drain": DRAINING,
     "maintenance": State("drained", "schedule", "Maintenance"),
 }
@@ -132,7 +133,11 @@ def _draw_actions(ctx: PageContext, problem: ListedProblem) -> None:
     if problem.overridden:
         ui.button(t("Put back …"), on_click=on_page(partial(put_back, ctx, name))).props("outline dense")
     elif problem.kind in KINDS_TO_DRAIN:
-        ui.button(t("Drain …"), on_click=on_page(partial(override_address, ctx, name))).props("outline dense")
+        ui.button(t("Drain …"), on_click=on_page(partial(drain_address, ctx, name))).props("outline dense")
+    if problem.kind == "silenced":
+        ui.button(t("End silence"), on_click=on_page(partial(end_silence, ctx, name))).props("outline dense")
+    elif problem.kind in KINDS_TO_DRAIN:
+        ui.button(t("Silence …"), on_click=on_page(partial(silence_address, ctx, name))).props("outline dense")
     if problem.kind in KINDS_TO_EDIT and ctx.may_change("address"):
         ui.button(t("Edit …"), on_click=on_page(partial(open_form, ctx, "address", name))).props("outline dense")
 

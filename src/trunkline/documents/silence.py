@@ -9,6 +9,7 @@ from pydantic import Field, StringConstraints
 from trunkline.documents.document import Document
 from trunkline.documents.pool import Seconds
 from trunkline.documents.reading.text_length import REASON, SHORT_TEXT
+from trunkline.reasons.reason import Reason
 
 
 class Silence(Document):
@@ -25,3 +26,7 @@ class Silence(Document):
         "", description="the author, always set from the token; at most 500 characters"
     )
     since: Seconds = Field(0, description="seconds since the epoch; set when it is written")
+
+    def added_to(self, failure: Reason) -> Reason:
+        """The reason of a failure, followed by who silenced it, why, and until when."""
+        return Reason("silenced", cause=failure, at=self.expires, by=self.by or None, why=self.reason)

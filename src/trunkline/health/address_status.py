@@ -126,8 +126,7 @@ def _as_silenced(checked: Status, silence: Silence) -> Status:
     """Adds the silence to the reason of a failure, so that whatever shows the failure shows the silence too."""
     if checked.health not in (Health.OK_ALERT, Health.EXCEPTIONAL) and not (checked.lines or checked.fails_somewhere):
         return checked
-    reason = Reason("silenced", cause=checked.reason, at=silence.expires, by=silence.by or None, why=silence.reason)
-    return replace(checked, reason=reason)
+    return replace(checked, reason=silence.added_to(checked.reason))
 
 
 def _as_set_by_operator(address: Address, config: Config, checked: Status) -> Status:

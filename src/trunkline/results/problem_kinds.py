@@ -69,6 +69,7 @@ FLAPPING = Kind("flapping", "warning")
 FAILOVER = Kind("failover", "warning")
 SPARE = Kind("spare", "warning")
 NOTICE = Kind("notice", "warning", ("certificate_ends", "clocks_differ", "locations_cut_off"))
+SILENCED = Kind("silenced", "planned")
 DRAIN = Kind("drain", "planned")
 MAINTENANCE = Kind("maintenance", "planned")
 
@@ -84,6 +85,7 @@ KINDS = (
     FAILOVER,
     SPARE,
     NOTICE,
+    SILENCED,
     DRAIN,
     MAINTENANCE,
 )

@@ -38,10 +38,7 @@ def server_problems(
         problems.append(rows.of_incidents(related))
     with_incident = {incident.name for incident in incidents if incident.kind == "address"}
     for name in sorted(flapping.keys() - with_incident):
-        summary = Reason("server_flaps", name=name, cause=flapping[name].reason)
-        is_overridden = name in config.overrides
-        since = flapping[name].first
-        problems.append(kinds.FLAPPING.problem(name, summary, since=since, addresses=[name], overridden=is_overridden))
+        problems.append(rows.of_flapping(name))
     return problems
 
 
@@ -82,6 +79,17 @@ class _Rows:
         subject = incidents[0].name if incidents else examples[0]
         return self._problem(kinds.OUTAGE, subject, summary, incidents, len(keys), examples)
 
+    def of_flapping(self, name: str) -> ListedProblem:
+        """The row for a flapping address that is up at the moment."""
+        flaps = self._flapping[name]
+        summary = Reason("server_flaps", name=name, cause=flaps.reason)
+        kind = kinds.FLAPPING
+        if silence := self._config.silences.get(name):
+            kind = kinds.SILENCED
+            summary = silence.added_to(summary)
+        is_overridden = name in self._config.overrides
+        return kind.problem(name, summary, since=flaps.first, addresses=[name], overridden=is_overridden)
+
     def cause_of(self, incident: Incident) -> Hashable:
         """A value that is equal for incidents that probably have one cause: addresses that the brake holds, that an
         operator took out for the same reason, or that are in the same pools and fail in the same way."""
@@ -90,6 +98,9 @@ class _Rows:
             return kind, incident.state
         if incident.kind != "address" or incident.name in self._flapping:
             return incident.kind, incident.name
+        if kind is kinds.SILENCED:
+            silence = self._config.silences[incident.name]
+            return kind, _state_key(incident), silence.reason, silence.expires
         if kind is kinds.DRAIN:
             return kind, _state_key(incident)
         return kind, _state_key(incident), tuple(self._config.pools_of_address.get(incident.name, ()))
@@ -101,7 +112,7 @@ class _Rows:
         kind = self._kind_of(widest)
         count = widest.access_domains
         state = _state(incidents)
-        if kind is kinds.FAILING_SERVER:
+        if kind is not kinds.DRAIN and _is_answered(widest):
             code = "brake_keeps_failing" if widest.state == "held" else "users_get_failing"
             summary = Reason(code, count=count, cause=state)
         elif count:
@@ -110,15 +121,18 @@ class _Rows:
             summary = Reason("without_effect", cause=state)
         flaps = self._flaps(incidents)
         summary = several([*flaps, summary] if kind is kinds.FLAPPING else [summary, *flaps])
+        if kind is kinds.SILENCED:
+            summary = self._config.silences[widest.name].added_to(summary)
         subject = min(incident.name for incident in incidents)
         return self._problem(kind, subject, summary, incidents, count, widest.examples)
 
     def _kind_of(self, incident: Incident) -> Kind:
         if incident.state in ("drain", "forced_down"):
             return kinds.DRAIN
-        # A name that leads nowhere is down, but stays in answers.
-        is_answered = incident.state in ("degraded", "held") or not incident.reason.codes.isdisjoint(DEAD_ENDS)
-        if is_answered and incident.access_domains:
+        is_silenced = incident.kind == "address" and incident.name in self._config.silences
+        if is_silenced and incident.state != "held":  # only an operator can release the brake
+            return kinds.SILENCED
+        if _is_answered(incident):
             return kinds.FAILING_SERVER
         if incident.kind == "address" and incident.name in self._flapping:
             return kinds.FLAPPING
@@ -149,6 +163,12 @@ class _Rows:
             access_domains=access_domains,
             examples=examples,
         )
+
+
+def _is_answered(incident: Incident) -> bool:
+    """Whether users get the failing server. A name that leads nowhere is down, but stays in answers."""
+    stays_in_answers = incident.state in ("degraded", "held") or not incident.reason.codes.isdisjoint(DEAD_ENDS)
+    return stays_in_answers and incident.access_domains > 0
 
 
 def _grouped(incidents: Iterable[Incident], key: Callable[[Incident], Hashable]) -> Iterable[list[Incident]]:
@@ -183,10 +203,13 @@ def _state(incidents: Sequence[Incident]) -> Reason:
 
 
 def _short_cause(incident: Incident) -> Reason | None:
-    """The cause without its author and the rules that judged it. None if it differs by line, which makes it long."""
+    """The cause without its author, its silence and the rules that judged it. None if it differs by line, which makes
+    it long."""
     if incident.lines:
         return None
     reason = incident.reason
+    if reason.code == "silenced":
+        reason = dict(reason.parameters)["cause"]
     if reason.code == "set_by_hand":
         parameters = dict(reason.parameters)
         return Reason("set_by_hand", why=parameters["why"], cause=parameters.get("cause"))

@@ -30,7 +30,7 @@ from trunkline.console.parts.formatting import display_name, kind_name, object_p
 from trunkline.console.parts.widgets import Text, dialog_result, on_page, titled_dialog
 from trunkline.console.previews.confirm import confirm_by_name
 from trunkline.console.take_out.actions import end_silence, force_up, put_back, silence_address
-from trunkline.console.take_out.drain import override_address
+from trunkline.console.take_out.drain import drain_address
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.document import Document
 from trunkline.documents.pool import Address, Override, Pool
@@ -105,7 +105,7 @@ class OperationButtons:
             return {}
         override = self._session.state.documents.get(DocumentId(Override.kind, id.key))
         if not isinstance(override, Override):
-            return {t("Drain …"): partial(self._write, override_address, id.key)}
+            return {t("Drain …"): partial(self._write, drain_address, id.key)}
         label = t("Remove override") if override.state == "up" else t("Put back …")
         return {label: partial(put_back, self._session.ctx, id.key)}
 

@@ -14,7 +14,7 @@ from trunkline.console.parts.fields import Fields, fill_in
 from trunkline.console.parts.relative_time import HOUR
 from trunkline.console.parts.widgets import Text, row_button
 from trunkline.console.previews.confirm import confirm_write, draw_answers, draw_consequences
-from trunkline.console.take_out.drain import override_address
+from trunkline.console.take_out.drain import drain_address
 from trunkline.console.take_out.inputs import NO_END, draw_reason, durations
 from trunkline.documents.pool import Override
 from trunkline.documents.reading.read import read_document
@@ -88,7 +88,7 @@ def draw_drain_buttons(ctx: PageContext, name: str) -> Callable[[ObjectStatus], 
     """
     t = ctx.t
     with ui.element("td"):
-        drain_button = row_button(t("Drain {name}", name=name), partial(override_address, ctx, name), t("Drain …"))
+        drain_button = row_button(t("Drain {name}", name=name), partial(drain_address, ctx, name), t("Drain …"))
         put_back_button = row_button(t("Put {name} back", name=name), partial(put_back, ctx, name), t("Put back …"))
 
     def show(row: ObjectStatus) -> None:

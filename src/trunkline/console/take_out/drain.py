@@ -30,7 +30,7 @@ TYPED_END = -1
 """The choice of duration with which the user types the end."""
 
 
-async def override_address(ctx: PageContext, name: str) -> ApplyResult | None:
+async def drain_address(ctx: PageContext, name: str) -> ApplyResult | None:
     """Opens the dialog for this address. Returns the result of the write, or None if the user cancelled."""
     t = ctx.t
     preview = await ctx.call(preview_drain, ctx.client, [name])
