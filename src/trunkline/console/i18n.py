@@ -12,10 +12,10 @@ from pkgutil import iter_modules
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from trunkline.console import locale_zh
-from trunkline.console.locale_zh.reasons import AUTOMATIC_CHANGE_REASONS, CERTIFICATE_ERRORS, STATES
-from trunkline.console.locale_zh.reasons import REASONS as CHINESE_REASONS
 from trunkline.documents.line_names import lines_in
 from trunkline.errors import Conflict, DocumentError, Problem
+from trunkline.reasons.chinese import AUTOMATIC_CHANGE_REASONS, CERTIFICATE_ERRORS, STATES
+from trunkline.reasons.chinese import REASONS as CHINESE_REASONS
 from trunkline.reasons.direction import without_direction_marks
 from trunkline.reasons.english import TEMPLATES
 from trunkline.reasons.reason import ENGLISH, Language, Reason, reason_of

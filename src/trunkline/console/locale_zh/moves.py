@@ -1,4 +1,4 @@
-"""The move of a signed zone: the templates of `trunkline.reasons.english_moves`, and its part of a zone's page."""
+"""The move of a signed zone, on the zone's page."""
 
 WORDS = {
     "Move from or to another provider": "从其他服务商迁入或迁出",
@@ -18,57 +18,4 @@ WORDS = {
     "Also published: key {tags} of the other provider.": "同时发布对方服务商的密钥 {tags}。",
     "Querying the parent and the other provider …": "正在查询父域和对方服务商…",
     "Records for this step": "本步骤涉及的记录",
-}
-
-MOVE_REASONS = {
-    # Errors in the configuration
-    "not_a_dnskey": "不是 DNSKEY 记录 | 请粘贴 `dig example.com DNSKEY` 的输出或 .key 文件，或依次填写标志、协议、算法和公钥：257 3 13 mdsswUyr…；在 YAML 中，多行内容请写在 `keys: |` 之下",
-    "private_key_pasted": "这是私钥，不能离开所属的服务商 | 请粘贴公开的 DNSKEY 记录，BIND 将其保存在 .key 文件中",
-    "ds_pasted": "这是 DS 记录，应放在父域中 | 请粘贴以 256 3 或 257 3 开头的 DNSKEY 记录",
-    "not_a_zone_key": "标志为 {flags}、协议为 {protocol} 的密钥不能为区域签名 | 请重新复制记录：记录以 256 3 或 257 3 开头",
-    "key_algorithm_unknown": "{algorithm} 不是用于区域签名的算法（{known:、}） | 请重新复制记录",
-    "key_damaged": "不是算法 {algorithm} 的完整 Base64 公钥 | 请重新复制整条记录，每条记录另起一行",
-    "key_of_other_zone": "其中一个密钥属于 {owner} | 请粘贴 {zone} 的 DNSKEY 记录",
-    "too_many_keys": "对方服务商的密钥最多 {limit} 个 | 请只保留对方目前发布的密钥",
-    "move_unsigned": "只有已签名的区域需要该字段 | 请将 dnssec 设为 true，或去掉 move",
-    "not_moving": "区域不在迁移中 | 请在区域的配置中设置 move，并在 nameservers 中填写对方服务商的服务器",
-    "roll_during_move": "区域正在迁移，对方服务商不会知道新密钥 | 请先完成迁移，`trunkline dnssec {name}` 会给出下一步",
-    # Warnings about the configuration
-    "move_under_way": "区域正在服务商之间迁移：只有轮到相应步骤时，才能修改 NS 和 DS 记录 | `trunkline dnssec {name}` 会给出下一步",
-    "move_abandoned": "迁移尚未完成：用过两家服务商的递归解析器缺少对方的密钥时，可能返回 SERVFAIL | 除非从未修改过 NS 记录，否则请保留 move，直到 `trunkline dnssec {name}` 提示删除",
-    "move_other_algorithm": "对方服务商用算法 {algorithms:、} 签名，而 trunkline 用算法 13：多数递归解析器接受其中任意一种，但在父域同时有双方的 DS 记录期间，要求两种签名俱全的递归解析器会返回 SERVFAIL | 请先让对方改用算法 13，或尽量缩短这段时间",
-    "dnskey_response_large": "DNSKEY 响应有 {size:,} 字节，超过 {limit:,} 字节时递归解析器需要使用 TCP | 请确认双方的 NS 服务器都能通过 TCP 访问，并去掉不再使用的密钥",
-    "move_old_nameservers": "区域的 NS 记录中有对方服务商的 {names:、}，会把递归解析器引回对方 | 请改为您的节点；如果您的节点沿用这些名称，请在 move.nameservers 中填写对方的 IP 地址",
-    "move_overdue": "区域 {names:、}[ 及另外 {more:,} 个区域] 的迁移已超过 {days} 天；迁移完成之前，对方服务商的密钥一直有效，区域的密钥也无法更换 | `trunkline dnssec {name}` 会给出下一步",
-    "move_or_delete_keys": "请等父域中这些密钥的 DS 记录删除且其 TTL 过期后，再删除这些记录；如需在不关闭 DNSSEC 的情况下迁移，请将 dnssec 设为 true 并设置 move",
-    # The next step
-    "move_next_step": "区域正在迁移，`trunkline dnssec {name}` 会给出下一步",
-    "move_check": "区域正在迁移，下一步取决于父域和对方服务商的现状 | 请执行 `trunkline dnssec {name}`，或在控制台点击“检查迁移进度”",
-    "move_begin": "父域将区域委派给 {names:、}，递归解析器校验这些服务器时需要现有的 DS 记录，请勿替换 | 如需在不关闭 DNSSEC 的情况下迁移，请在区域的配置中设置 move，并在 nameservers 中填写这些服务器",
-    "move_add_keys": "将对方服务商的 DNSKEY 记录加入 move.keys，并应用区域的配置",
-    "move_give_key": "请对方服务商在自己的密钥之外发布这条 DNSKEY 记录：{names:、} 上还没有 | 如果对方不支持，请域名注册商删除全部 DS 记录，区域将在不校验的状态下迁移",
-    "move_add_ds": "请域名注册商添加这些 DS 记录，并保留现有的记录",
-    "move_wait_for_keys": "等到 {at} 再修改 NS 记录：在此之前，缓存中的 DNSKEY 或 DS 记录可能只含一家服务商的密钥",
-    "move_wait_without_ds": "等到 {at} 再修改 NS 记录，其间不要添加 DS 记录：在此之前，缓存中可能还有已删除的 DS 记录",
-    "move_change_ns": "请域名注册商将区域只委派给 {names:、}；随后尽量把原 NS 服务器上的 NS 记录也改成相同的内容，并让原服务器继续运行",
-    "move_wait_for_old": "等到 {at}，其间在两家服务商处都保留区域：在此之前，递归解析器可能仍查询原 NS 服务器，或缓存着原服务器的应答",
-    "move_delete_ds": "请域名注册商删除这些 DS 记录，并保留其余记录",
-    "move_finish_in": "从区域的配置中删除 move 和对方服务商的 DNSKEY 记录，并删除对方服务商处的区域",
-    "move_finish_out": "请对方服务商删除 trunkline 的 DNSKEY 记录，并删除 trunkline 中的区域",
-    "move_provider_silent": "无法检查对方服务商的 NS 服务器 {name}：{cause} | 请更正 move.nameservers，或请对方为该区域提供解析",
-    "move_provider_unsigned": "区域在 {names:、} 上没有有效的签名 | 请对方服务商为区域签名，每次修改 DNSKEY 记录后都须重新签名",
-    "move_provider_is_node": "{names:、} 的应答带有 trunkline 的签名 | 请在 move.nameservers 中填写对方服务商的 NS 服务器；如果您的节点沿用相同的名称，请填写 IP 地址",
-    "move_node_silent": "无法检查您的 NS 服务器 {name}：{cause} | 请在修改 NS 记录之前使其正常应答；如果只是本节点访问不到，请从外部用 dig 检查",
-    "move_node_differs": "您的 NS 服务器 {name} 没有本节点的 DNSKEY 记录 | 区域的 NS 记录中请只列出您的节点，并检查所有节点是否都有最新的配置版本",
-    # What a check has seen
-    "move_seen_ns": "父域委派给 {names:、}（TTL {ttl} 秒）",
-    "move_seen_ds": "父域有密钥 {tags:、} 的 DS 记录（TTL {ttl} 秒）",
-    "move_seen_keys": "对方服务商在 {names:、} 上发布密钥 {tags:、}（TTL {ttl} 秒）",
-    "parent_ds_of_other_servers": "父域的 DS 记录与本节点的密钥都不符，如果现在就委派给本节点，校验 DNSSEC 的递归解析器会返回 SERVFAIL",
-    "move_nodes_rejected": "父域已委派给您的节点，却没有对应节点密钥的可用 DS 记录，因此校验 DNSSEC 的递归解析器返回 SERVFAIL | 请立即执行下一步，或恢复原来的 NS 记录",
-    "move_provider_rejected": "父域委派给对方服务商，却没有能验证对方签名的可用 DS 记录，因此校验 DNSSEC 的递归解析器返回 SERVFAIL | 请立即执行下一步",
-    "move_too_early": "递归解析器可能同时使用两家服务商，而密钥交换尚未完成，因此可能返回 SERVFAIL | 请立即执行下一步",
-    "move_cds_drops_key": "{names:、} 上的 CDS 或 CDNSKEY 记录不含密钥 {tag}，读取这些记录的父域会删除该密钥的 DS 记录 | 请对方服务商加入该密钥，或停止发布这些记录",
-    "move_keys_unknown": "对方服务商没有发布密钥 {tags:、} | 请对照对方的 DNSKEY 记录检查 move.keys；对方已删除的密钥只需保留到其签名在缓存中过期",
-    "move_wait_not_stored": "本次检查没有保存，因此等待尚未开始计时 | 请以操作员身份执行 `trunkline dnssec {name}`",
 }

@@ -1,4 +1,4 @@
-"""Reasons why AF_XDP is not used, in Chinese."""
+"""The templates of `english_xdp`, in Chinese."""
 
 XDP_REASONS = {
     "xdp_not_used": "{interface} 未使用 AF_XDP，查询改由套接字应答：{cause}",

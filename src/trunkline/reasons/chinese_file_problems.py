@@ -1,5 +1,4 @@
-"""What can be wrong with records and text files, in Chinese: the templates of
-`trunkline.reasons.english_file_problems`."""
+"""The templates of `english_file_problems`, in Chinese."""
 
 _NEAR = "请检查该行附近的缩进、引号和括号"
 

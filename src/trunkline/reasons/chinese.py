@@ -1,15 +1,18 @@
-"""Every reason in Chinese, by its code: the templates of `trunkline.reasons.english`."""
+"""Every reason in Chinese, by its code: the templates of `english`.
 
-from trunkline.console.locale_zh.alerts import ALERT_REASONS
-from trunkline.console.locale_zh.errors import ERRORS
-from trunkline.console.locale_zh.file_problems import FILE_PROBLEMS
-from trunkline.console.locale_zh.hosts import HOST_REASONS
-from trunkline.console.locale_zh.moves import MOVE_REASONS
-from trunkline.console.locale_zh.problem_list import PROBLEM_LIST_REASONS
-from trunkline.console.locale_zh.problems import PROBLEMS
-from trunkline.console.locale_zh.traffic import TRAFFIC_REASONS
-from trunkline.console.locale_zh.xdp import XDP_REASONS
-from trunkline.console.locale_zh.zones import ZONE_REASONS
+The texts take time to load, so import them only where Chinese is written.
+"""
+
+from trunkline.reasons.chinese_alerts import ALERT_REASONS
+from trunkline.reasons.chinese_errors import ERRORS
+from trunkline.reasons.chinese_file_problems import FILE_PROBLEMS
+from trunkline.reasons.chinese_hosts import HOST_REASONS
+from trunkline.reasons.chinese_moves import MOVE_REASONS
+from trunkline.reasons.chinese_problem_list import PROBLEM_LIST_REASONS
+from trunkline.reasons.chinese_problems import PROBLEMS
+from trunkline.reasons.chinese_traffic import TRAFFIC_REASONS
+from trunkline.reasons.chinese_xdp import XDP_REASONS
+from trunkline.reasons.chinese_zones import ZONE_REASONS
 
 STATES = {"up": "上线", "down": "下线"}
 """The states of an override."""

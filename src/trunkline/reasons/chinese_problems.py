@@ -1,4 +1,4 @@
-"""What can be wrong with documents, in Chinese, by its code: the templates of `trunkline.reasons.english_problems`."""
+"""The templates of `english_problems`, in Chinese."""
 
 _APEX = "{name} 是区域的根域名，已有 SOA 和 NS 记录，不能使用 CNAME"
 

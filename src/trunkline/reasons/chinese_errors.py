@@ -1,5 +1,4 @@
-"""Warnings about documents, and why the node refuses a request, in Chinese: the templates of
-`trunkline.reasons.english_errors`."""
+"""The templates of `english_errors`, in Chinese."""
 
 _WHICH_DOCUMENTS = (
     "若要保留从节点的配置，请用 `trunkline promote --force` 将从节点提升为主节点，或在另一节点恢复从节点的备份；"

@@ -1,0 +1,16 @@
+"""The templates of `english_traffic`, in Chinese."""
+
+TRAFFIC_REASONS = {
+    "capacity_used": "{name} 每秒承担 {rate} 次查询，为其容量（{capacity}）的 {percent}%",
+    "capacity_needed": "{name} 每秒将承担 {rate} 次查询，为其容量（{capacity}）的 {percent}%",
+    "overload": "过载：{causes:；}[；另有 {more} 个] | 请增加服务器、恢复故障的服务器，或更正容量",
+    "dns_proxy": "发往 --dns-proxy 的消息被丢弃：{causes:；}",
+    "proxy_untrusted": "{sender} 不是受信任的代理 | 如果这是您的代理，请将其加入 --dns-proxy-from；否则请禁止其访问该端口",
+    "proxy_no_header": "{sender} 没有发送第 2 版 PROXY 协议头 | 请在代理中启用该版本，或将普通 DNS 查询发往 --dns",
+    "proxy_bad_header": "{sender} 发送的 PROXY 协议头无效 | 请让代理发送客户端的 IP 地址和传输协议，且协议头不超过 1,024 字节",
+    "dns_overload": "到达的查询超过本节点的应答能力，部分查询丢失 | 请在查询日志中查找洪泛攻击并限制其速率，或用更多的 --threads 启动节点",
+    "traffic_counted": "最近 {seconds} 秒的 DNS 查询，仅统计本节点",
+    "traffic_sticky": "每秒 {rate} 次查询启用了会话保持，按权重估算；少数查询量大的网段可能改变实际比例",
+    "traffic_estimated": "每秒 {rate} 次查询所属的线路未单独计数，按网段大小估算",
+    "traffic_left_out": "未计入查询较少的接入域名（每秒 {rate} 次）",
+}
