@@ -216,6 +216,14 @@ def lines(reader: Reader) -> None:
 
 
 @story
+def move_from_f5(reader: Reader) -> None:
+    reader.write("bigip_gtm.conf", (ROOT / "tests/providers/exports/bigip_gtm.conf").read_text())
+    reader.paste("trunkline import")
+    start_node(reader, options="--resolver 127.0.0.1:9")
+    reader.run("trunkline apply gtm.yaml")
+
+
+@story
 def move_from_octodns(reader: Reader) -> None:
     source = {"class": "octodns.provider.yaml.YamlProvider", "directory": "zones", "default_ttl": 600}
     zones = {"example.com.": {"sources": ["files"], "targets": ["route53"]}}

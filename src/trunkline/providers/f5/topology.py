@@ -1,4 +1,4 @@
-"""Topology records: the score that each pool or member has for a client, and the lines for clients with different scores."""
+"""Topology records: the score of each pool or member for a client, and the lines that follow from the scores."""
 
 from __future__ import annotations
 
