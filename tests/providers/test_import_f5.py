@@ -178,6 +178,14 @@ def test_topology_gives_a_client_the_pool_with_the_highest_score(case):
     assert result.differences == {}
 
 
+def test_a_narrower_record_wins_over_one_for_all_clients_with_the_same_score():
+    text = records("country DE > datacenter west > 1", "subnet 0.0.0.0/0 > datacenter east > 1")
+    result = import_f5(BY_TOPOLOGY, text)
+    assert result.answers(WWW, client=GERMANY) == only(WEST)
+    assert result.answers(WWW, client=JAPAN) == only(EAST)
+    assert "BIG-IP may take turns" in result.differences[WWW][0]
+
+
 CHECKED = pool("e", "east", "monitor tcp fallback-mode none")
 RATIO_0 = "gtm pool a e { load-balancing-mode ratio members { east:web { } west:web { ratio 0 } } monitor tcp }\n"
 TO_CDN = "gtm pool cname c { members { cdn.example.net { static-target yes } } }\n"
@@ -221,6 +229,12 @@ def test_mx_wide_ips_become_records():
 THIRD = server("north", "192.0.2.3:80")
 LOOP = "gtm region r { region-members { region r { } } }\n"
 
+DOUBLING = "".join(
+    f"gtm region {name}{level} {{ region-members {{ region a{level + 1} {{ }} region b{level + 1} {{ }} }} }}\n"
+    for level in range(15)
+    for name in "ab"
+)
+
 LISTED = {
     "its iRules are not converted: r": wide_ip("p", "rules { /Common/r }"),
     "chooses by least-connections": pool("p", "east west", "load-balancing-mode least-connections"),
@@ -246,6 +260,7 @@ LISTED = {
     "CNC became the wider line unicom": BY_TOPOLOGY + records("isp /Common/CNC > pool w > 1"),
     "selects servers by their location": BY_TOPOLOGY + records("country DE > country DE > 1"),
     "some records are left out": BY_TOPOLOGY + LOOP + records("region r > pool w > 1"),
+    "it uses topology, and some": BY_TOPOLOGY + DOUBLING + records("region a0 > pool w > 1"),
     "by their subnet alone": BY_TOPOLOGY + records("subnet 217.0.0.0/8 > pool e > 1", "country DE > pool w > 2"),
 }
 

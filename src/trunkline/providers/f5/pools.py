@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
@@ -89,8 +89,8 @@ class Pool:
         own_traits: Traits = frozenset({DEFAULT, ("pool", self.name)})
         return [own_traits | member.traits for member in self.members] or [own_traits]
 
-    def chain(self, score_of: Callable[[Traits], int | None]) -> Chain:
-        """The groups for a client. `score_of` returns None for a member that topology must not select."""
+    def chain(self, scores: Sequence[float | None]) -> Chain:
+        """The groups for a client. `scores` has None for each member that topology must not select."""
         groups: list[Group] = []
         for step in self.steps:
             servers = [member.server for member in self.members]
@@ -99,13 +99,13 @@ class Pool:
             if step.mode == "fallback-ip":
                 groups.append(group_of([Server(self.fallback_ip)], "sequence", f"{without_folder(self.name)} fallback"))
             elif step.mode == "topology":
-                groups += self._by_score(servers, [score_of(member.traits) for member in self.members])
+                groups += self._by_score(servers, scores)
             else:
                 groups.append(self._group(servers, step.mode))
         return without_repeats(groups)
 
-    def _by_score(self, servers: Sequence[Server], scores: Sequence[int | None]) -> list[Group]:
-        tiers: dict[int, list[Server]] = {}
+    def _by_score(self, servers: Sequence[Server], scores: Sequence[float | None]) -> list[Group]:
+        tiers: dict[float, list[Server]] = {}
         for server, score in zip(servers, scores, strict=True):
             if score is not None:
                 tiers.setdefault(score if self.max_answers == 1 else 0, []).append(server)

@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from functools import cache
 from ipaddress import IPv4Network, IPv6Network, ip_network
+from itertools import islice
 
 from trunkline.lines.catalogue import DEFAULT, read_rows
 from trunkline.providers.f5.destinations import without_route_domain
@@ -40,6 +41,8 @@ NETCOM = {"cnc": "unicom", "beijingcnc": "cn_unicom_beijing", "shanghaicnc": "cn
 CONTINENTS = ("AF", "AS", "EU", "NA", "OC", "SA")
 EVERYONE = ip_network("0.0.0.0/0")
 MAX_REGION_DEPTH = 20
+MAX_REGION_PARTS = 10_000
+"""Limits the regions within a region, each counted as often as it is reached."""
 
 CUSTOM_LINE = "add a custom line with its networks"
 
@@ -113,6 +116,8 @@ class Selectors:
         region.exceptions.append(excluded)
         if members and all(member.startswith("not ") for member in members):
             region.traits.add(DEFAULT)
+        if next(islice(region.tree(), MAX_REGION_PARTS, None), None):
+            raise Unusable(f"the region {entry.name} contains too many other regions")
         self._regions[entry] = region
         return region
 

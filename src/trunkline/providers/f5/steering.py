@@ -88,11 +88,11 @@ class WideIp:
         """What a client gets: a draw among the first pools, or else among the next ones, and so on."""
 
         def chain_of(pool: Pool) -> Chain:
-            def score_of(member: Traits) -> int | None:
-                score = scores.of(member, client) if self._needs_scores(pool) else 0
-                return score if score or self.allow_zero_scores else None
-
-            return pool.chain(score_of)
+            if not self._needs_scores(pool):
+                return pool.chain([0] * len(pool.members))
+            member_scores = [scores.of(member.traits, client) for member in pool.members]
+            scores.list_ties(member_scores)
+            return pool.chain([score if score or self.allow_zero_scores else None for score in member_scores])
 
         tiers = self._tiers(scores, client)
         offers = [[(pool, weight, chain_of(pool)) for pool, weight in tier] for tier in tiers]
@@ -102,9 +102,9 @@ class WideIp:
 
     def _tiers(self, scores: Scores, client: Traits) -> list[list[tuple[Pool, int]]]:
         """The pools by precedence, with their weights. Pools of equal precedence take turns."""
-        by_rank: dict[int, list[tuple[Pool, int]]] = {}
+        by_rank: dict[float, list[tuple[Pool, int]]] = {}
         for position, (pool, ratio) in enumerate(self.pools):
-            rank = position if self.mode == "global-availability" else 0
+            rank: float = position if self.mode == "global-availability" else 0
             if self.mode == "topology" and len(self.pools) > 1:
                 pool_scores = {scores.of(traits, client) for traits in pool.traits()}
                 rank = -max(pool_scores)
@@ -113,6 +113,7 @@ class WideIp:
             weight = ratio if self.mode == "ratio" else 1
             if weight:
                 by_rank.setdefault(rank, []).append((pool, weight))
+        scores.list_ties([-rank for rank in by_rank])
         tiers = [by_rank[rank] for rank in sorted(by_rank)]
         return [*tiers, [(self.last_resort, 1)]] if self.last_resort else tiers
 

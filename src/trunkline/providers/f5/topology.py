@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Hashable, Iterable, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterable, Sequence
 from dataclasses import dataclass
 from functools import cache, lru_cache
 from ipaddress import ip_network
@@ -21,12 +21,22 @@ T = TypeVar("T", bound=Hashable)
 LONGEST_MATCH_ORDER = ("subnet", "datacenter", "pool", "region", "isp", "geoip-isp", "state", "country", "continent")
 
 
+WILDCARD_DISCOUNT = 0.5
+"""Lowers the score of a record for all clients, so that a narrower record with the same score wins."""
+
+TIE = Caveat(
+    "a topology record for 0.0.0.0/0 has the same score as a narrower one: BIG-IP may take turns between their "
+    "destinations, while trunkline follows the narrower record",
+    "keep that, or merge the pools",
+)
+
+
 class Record(NamedTuple):
     """A topology record. Records are tried in the order of their `rank`."""
 
     clients: Selector
     destination: Selector
-    score: int
+    score: float
     rank: tuple[int, ...]
     settings: Settings
 
@@ -115,7 +125,8 @@ class Topology:
         score = entry.settings.number("score", 1)
         order = entry.settings.number("order", 0)
         rank = (*_longest_match_rank(ldns, server), -score, order) if longest_match else (order,)
-        return Record(clients, destination, score, rank, entry.settings)
+        discount = WILDCARD_DISCOUNT if score > 0 and _is_wildcard(ldns) else 0
+        return Record(clients, destination, score - discount, rank, entry.settings)
 
 
 @dataclass(slots=True)
@@ -127,9 +138,14 @@ class Scores:
     _clients: tuple[Selector, ...]
     caveats: list[Caveat]
 
-    def of(self, candidate: Traits, client: Traits) -> int:
+    def of(self, candidate: Traits, client: Traits) -> float:
         """The score of the first record that selects both; 0 if there is none."""
         return next((record.score for record in self._records[candidate] if record.clients.selects(client)), 0)
+
+    def list_ties(self, scores: Collection[float]) -> None:
+        """Adds a caveat if only the discount of a wildcard separates two of these competing scores."""
+        if any(score + WILDCARD_DISCOUNT in scores for score in scores if score % 1):
+            self.caveats.append(TIE)
 
     def by_line(self, choose: Callable[[Traits], T]) -> dict[str, T]:
         """What `choose` gives the clients on each line, with as few lines as possible. It adds custom lines."""
@@ -202,8 +218,11 @@ def _is_network(trait: Trait) -> bool:
 
 def _longest_match_rank(ldns: str, server: str) -> tuple[int, ...]:
     """Records without `not` come first, and those for all clients last. Then the narrower sides come first."""
-    is_wildcard = ldns.startswith("subnet ") and ldns.endswith("/0")
-    return is_wildcard, ldns.startswith("not "), server.startswith("not "), *_width(ldns), *_width(server)
+    return _is_wildcard(ldns), ldns.startswith("not "), server.startswith("not "), *_width(ldns), *_width(server)
+
+
+def _is_wildcard(side: str) -> bool:
+    return side.startswith("subnet ") and side.endswith("/0")
 
 
 def _width(side: str) -> tuple[int, int]:
