@@ -89,6 +89,7 @@ class Servers:
             addresses |= devices.child(device).named_children("addresses")
         for address in addresses.values():
             address.skip("translation")  # the address behind NAT, at which BIG-IP devices reach each other
+            address.skip("explicit-link-name")  # links are listed for their whole data centre
         own_addresses = tuple(filter(None, map(read_address, addresses)))
         is_on_itself = is_enabled(settings)
         datacenter_name = datacenter.name if datacenter else plain_name(name)
