@@ -247,3 +247,18 @@ tests:
         expr: max by (alertname, instance, address, pool, node, code) (ALERTS{alertstate="firing"})
         exp_samples:
           - {labels: '{alertname="TrunklineSeveralPrimaries"}', value: 1}
+
+  - name: names that are down for one line, and a flapping server
+    interval: 1m
+    input_series:
+      - {series: 'trunkline_names_down{job="trunkline", instance="ns1"}', values: 19x10}
+      - {series: 'trunkline_access_domains{job="trunkline", instance="ns1", state="unavailable"}', values: 0x10}
+      - {series: 'trunkline_problems{job="trunkline", instance="ns1", kind="flapping", severity="warning"}', values: 1x10}
+      - {series: 'trunkline_problems{job="trunkline", instance="ns1", kind="failing_server", severity="critical"}', values: 0x10}
+      - {series: 'trunkline_problems{job="trunkline", instance="ns1", kind="drain", severity="planned"}', values: 1x10}
+    promql_expr_test:
+      - eval_time: 2m
+        expr: max by (alertname, kind) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="TrunklineNamesDown"}', value: 1}
+          - {labels: '{alertname="TrunklineServerProblem", kind="flapping"}', value: 1}

@@ -103,6 +103,25 @@ groups:
             and max by (name, type) (trunkline_access_domain_enabled{job=%q}) == 1)" $labels.job $labels.job | query | sortByLabel "name" -}}
             {{ .Labels.name }}/{{ .Labels.type }} {{ end }}
 
+      # Names that are down only for some lines, or are disabled and still queried, are not among those above.
+      - alert: TrunklineNamesDown
+        expr: max by (job) (trunkline_names_down) > 0 unless on (job) trunkline_access_domains{state="unavailable"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          runbook: docs/troubleshooting.md#what-is-wrong-now
+          summary: "{{ $value }} names are down for some lines, or are disabled and still queried"
+          description: "`trunkline status` names them."
+
+      - alert: TrunklineServerProblem
+        expr: max by (job, kind) (trunkline_problems{kind=~"failing_server|flapping"}) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          runbook: docs/troubleshooting.md#what-is-wrong-now
+          summary: "{{ $value }} problems of the kind {{ $labels.kind }}"
+          description: "Users get servers that fail some or all of the time. `trunkline status` names them."
+
       - alert: TrunklinePoolUnavailable
         expr: max by (job, pool) (trunkline_pool_available) == 0 and max by (job, pool) (trunkline_pool_enabled) == 1
         for: 1m

@@ -14,9 +14,9 @@ FRAMEWORK = "**/vue.*.js"
 
 
 def positions(page: Page) -> dict[str, tuple[int, int]]:
-    """The positions of the heading, of the table, and of the first name in it."""
+    """The positions of the heading, of the row of numbers, and of the first link in it."""
     found = {}
-    for selector in ("h1", "table", "td a"):
+    for selector in ("h1", ".figures", ".figure a"):
         box = page.locator(selector).first.bounding_box()
         assert box
         found[selector] = round(box["x"]), round(box["y"])
@@ -25,12 +25,12 @@ def positions(page: Page) -> dict[str, tuple[int, int]]:
 
 @pytest.mark.parametrize("size", SIZES.values(), ids=SIZES)
 def test_a_page_is_readable_before_its_scripts_run_and_keeps_its_layout(open_page: Open, size: dict[str, Any]) -> None:
-    page = open_page("/domains", **size)
+    page = open_page("/", **size)
     drawn = positions(page)
     dark = page.locator("body.body--dark").count()
     expect(page.locator("#first-sight")).to_have_count(0)
     page.route(FRAMEWORK, lambda route: route.abort())
     page.reload()
-    expect(page.locator("#first-sight").get_by_text("gtm.example.com", exact=True)).to_be_visible()
+    expect(page.locator("#first-sight").get_by_text("4 / 4", exact=True)).to_be_visible()
     assert positions(page) == drawn
     assert page.locator("body.body--dark").count() == dark == (size["color_scheme"] == "dark")
