@@ -107,7 +107,7 @@ def test_pasted_names_are_read_as_they_are(tmp_path: Path, shell: str) -> None:
     ("reason", "command"),
     [
         (Reason("change_or_delete", kind="access_domain", name="a|b/A"), "`trunkline delete access_domain 'a|b/A'`"),
-        (Reason("or_clear_override", name="--url=x"), "`trunkline override -- --url=x clear`"),
+        (Reason("or_clear_override", name="--url=x"), "`trunkline undrain -- --url=x`"),
         (Reason("listed_by", command="show pools"), "`trunkline show pools`"),
     ],
     ids=["special", "option", "command"],
