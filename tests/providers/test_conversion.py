@@ -45,6 +45,13 @@ def test_an_unread_setting_is_listed_for_each_name_that_uses_its_object(conversi
     assert result.messages.startswith("3 names read: 1 answer the same, 2 differ")
 
 
+def test_a_value_that_may_be_a_secret_is_not_shown(conversion):
+    conversion.settings({"password": "hunter2", "login": {"api_token": "hunter2"}}, "a check")
+    messages = finish(conversion).messages
+    assert "password (hidden), login (hidden)" in messages
+    assert "hunter2" not in messages
+
+
 def test_an_object_that_no_name_uses_is_listed_by_its_label(conversion):
     response = conversion.settings({"Items": [{"new": 1}, "stray"], "Next": "x"}, "page.json")
     response.objects("Items")

@@ -13,6 +13,8 @@ from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any, Final, TypeVar, overload
 
+from trunkline.documents.reading.secret_values import CREDENTIAL_WORDS, HIDDEN
+
 T = TypeVar("T")
 
 ANY_VALUE: Final = None
@@ -212,7 +214,7 @@ class Settings:
                 continue
             harmless_values = no_effect.get(key, ())
             if harmless_values is not ANY_VALUE and value not in tuple(harmless_values):
-                yield f"{self._path}{key} {_EXCERPT.repr(value)}"
+                yield f"{self._path}{key} {_excerpt(key, value)}"
         for part in self._parts.values():
             yield from part.unread(no_effect)
 
@@ -233,5 +235,12 @@ class Settings:
         return str(value)
 
     def _wrong_type(self, key: str, expected: str) -> Unusable:
-        excerpt = _EXCERPT.repr(self._data[key])
+        excerpt = _excerpt(key, self._data[key])
         return Unusable(f"{self._path}{key} of {self.label} is {excerpt}, but must be {expected}")
+
+
+def _excerpt(key: str, value: object) -> str:
+    """The beginning of a value, unless it may be a secret: messages end up in tickets and logs."""
+    excerpt = _EXCERPT.repr(value)
+    may_be_secret = CREDENTIAL_WORDS.search(key) or (isinstance(value, Mapping) and CREDENTIAL_WORDS.search(excerpt))
+    return HIDDEN if may_be_secret else excerpt
