@@ -277,6 +277,14 @@ def test_a_record_of_a_parent_does_not_get_into_its_sub_zone():
     assert "within its sub-zone" in result.differences["www.sub.example.com"][0]
 
 
+def test_a_parent_delegates_a_sub_zone_of_the_same_import_to_the_nodes():
+    parent = "sub: {type: NS, value: ns.example.org.}"
+    result = imported("octodns", {"example.com.yaml": parent, "sub.example.com.yaml": f"mail: {A}"})
+    delegation = result.config.zones["example.com"].records[-1]
+    assert (delegation.name, delegation.type, delegation.data) == ("sub", "NS", ("ns1.example.net.",))
+    assert result.differences == {}
+
+
 def test_a_frequent_message_is_printed_once_with_all_its_names():
     proxied = "{type: A, value: 192.0.2.1, octodns: {cloudflare: {proxied: true}}}"
     result = zone("".join(f"n{number}: {proxied}\n" for number in range(20)))

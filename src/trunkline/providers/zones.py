@@ -75,8 +75,9 @@ class Zones:
                 record_set["ttl"] = ttl
             record_set["data"] = list(data)
             by_zone[zone].append(record_set)
+        exported_zones = {self.zone_of(name) for name, _ in (*self.records, *self.steered)}
         for zone in sorted(self.names):
-            if not by_zone[zone]:
+            if zone not in exported_zones or not self.conversion.has_whole_zones:
                 remedy = "if the node has this zone, delete it under `zones`, or `apply` removes its records"
                 self.conversion.note(zone, f"has no records in the export: {remedy}")
             record_sets = [*self._name_servers(zone, nameservers), *by_zone[zone]]

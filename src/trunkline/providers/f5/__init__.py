@@ -40,6 +40,7 @@ NO_EFFECT: NoEffect = {
 
 
 def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
+    conversion.has_whole_zones = False
     stanzas = [stanza for file in files for stanza in _stanzas(file, conversion)]
     objects = Objects([stanza for stanza in stanzas if stanza.header[0] == "gtm"], conversion)
     if not objects.kinds():

@@ -121,6 +121,8 @@ class _ZoneReader:
     def _is_published(self, name: str, type: str, options: Settings) -> bool:
         """Whether octoDNS writes the record to the provider. It is listed if that is not known."""
         conversion = self._conversion
+        if type == "NS" and name != self._zone and name in conversion.zones:
+            return False  # a sub-zone of this import is delegated to its own name servers
         self._require_in_zone(name)
         if options.flag("ignored", False):
             conversion.saw(name, type)
