@@ -25,7 +25,7 @@ def write_documents(path: Path, port: int) -> None:
     pools = [{"name": line, "addresses": [f"{line}-1", f"{line}-2"]} for line in CARRIERS]
     shares = [*({"pool": line, "lines": [line]} for line in CARRIERS), {"pool": "mobile-and-all", "lines": ["default"]}]
     documents = {
-        "settings": [{"name": "global", "limits": {"references_per_pool": NAMES}}],
+        "settings": [{"name": "global", "limits": {"references_per_pool": NAMES}, "alerts": {"flapping_seconds": 0}}],
         "zones": [
             {
                 "name": "bench.example",

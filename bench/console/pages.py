@@ -63,24 +63,24 @@ def measure_pages(setup: Setup) -> None:
         print_row("  processor time of console and node", _summary(spent))
         print_row("  first paint", _summary(paints))
         print_row("  until it reacts to clicks", _summary(interactive))
-    home = opened(context, "/")
+    domains = opened(context, "/domains")
     _act(
-        home,
-        "  home: a search typed",
+        domains,
+        "  access domains: a search typed",
         "//main//input",
         "n77.",
         "contains(string(//main//tbody), 'n77.bench') and not(contains(string(//main//tbody), 'n10.bench'))",
-        lambda: _type(home, ""),
+        lambda: _type(domains, ""),
     )
     _act(
-        home,
-        "  home: the next page",
+        domains,
+        "  access domains: the next page",
         "//button[@aria-label='Next page']",
         None,
-        "contains(string(//*[contains(@class, 'pager')]), '16')",
-        lambda: home.get_by_role("button", name="Previous page").click(),
+        "contains(string(//*[contains(@class, 'pager')]), '26')",
+        lambda: domains.get_by_role("button", name="Previous page").click(),
     )
-    home.close()
+    domains.close()
     canvas = opened(context, CANVAS)
     card = "//section[@aria-label='Pools']//button"
     _act(

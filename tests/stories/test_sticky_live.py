@@ -107,6 +107,6 @@ def test_a_validating_resolver_accepts_the_empty_answer_and_sees_the_recovery(se
         with node.client() as api:
             explanation = api.explain(NAME, CLIENTS[0])
         assert (explanation.rule_name, explanation.rcode, explanation.answer) == ("empty", "NOERROR", ())
-        assert "NODATA" in node.run("status").stdout
+        assert "NODATA" in node.run("status", "--all").stdout
         setup.restore("one")
         assert eventually(lambda: unbound.resolve(NAME).answer)[0][0].to_text() == ONE
