@@ -18,6 +18,7 @@ def test_a_dead_server_is_one_problem_and_can_be_drained(open_page: Open, consol
         client.apply([domain(**{**gtm, "name": f"n{number}.example.com"}) for number in range(NAMES)])
     page = open_page("/")
     expect(page.get_by_text("No problems: everything in use is available.")).to_be_visible()
+    expect(page.get_by_role("heading", name="Problems")).to_be_hidden()
     console.tutorial.servers["unicom"].kill()
     problems = page.locator(".problems")
     expect(problems.locator(".problem-summary")).to_contain_text(

@@ -87,9 +87,10 @@ class ProblemPanel(RefreshTask):
         t = self._ctx.t
         if listed.headline_reason:
             self._title.show(icon("cancel"), span(t.reason(listed.headline_reason)))
+            self._title.classes(add="outage")
         else:
             self._title.show(t("Problems"))
-        self._title.classes(replace="outage" if listed.headline_reason else "")
+            self._title.classes(remove="outage")
 
     def _show_all(self) -> None:
         self._shows_all = True
