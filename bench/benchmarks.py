@@ -34,6 +34,10 @@ BENCHMARKS = {
         "python -m compare.alias",
         (BUILD_LOAD_GENERATOR,),
     ),
+    "commands": Benchmark(
+        "the CPU time of commands and of a Tab; with --old …/bin/trunkline as ratios, and fails above 0.5",
+        "python -m command_time",
+    ),
     "console": Benchmark(
         "the console with 1,000 names: its pages, how soon they show a change, DNS with 20 open pages",
         "python -m console",

@@ -19,7 +19,8 @@ from reference_limits import bounds, limits, number, span
 from trunkline import __main__
 from trunkline.api.app import create_app
 from trunkline.cli.errors import EXIT_CODES
-from trunkline.cli.session import SHARED_OPTIONS
+from trunkline.cli.help_text import SHARED_OPTIONS, is_shared, meaning_of, own_parameters, title_of
+from trunkline.cli.session import shared_options
 from trunkline.documents.kinds import SECTIONS
 from trunkline.documents.monitors.monitor import PROTOCOLS, Monitor
 from trunkline.lines.catalogue import ALIASES, DEFAULT, Category, Line, catalogue
@@ -58,8 +59,6 @@ ABOUT_PROBLEMS = """An error of the API has `reasons`: one for each of its `prob
 the place of the remedy in the table."""
 WITHOUT_EFFECT = """These settings do not change answers, or not while they have the given value. Every other setting
 that [`trunkline import`](../move-a-zone.md) does not convert is listed in its messages."""
-OWN_OPTIONS = ("serve", "agent", "console", "check")
-"""Commands that have only some of the options that all others share."""
 COMMON_OF_SCENARIOS = "Every scenario has these options, except that `custom` has none about health checks and pools:"
 HEADER = "<!-- Written by `make docs`; change the code, not this file. -->\n"
 
@@ -198,13 +197,12 @@ def api() -> Iterator[str]:
 
 
 def command_line() -> Iterator[str]:
-    """The options of every command, the exit codes, then each command with an example and its own options."""
+    """The common options, the exit codes, then each command with an example and its own options."""
     yield "# Command line\n"
     yield "`trunkline COMMAND --help` shows the same in a terminal.\n"
     root = typer.main.get_command(__main__.command_line())
-    shared = [option for option in root.commands["show"].params if _is_shared(option)]
-    yield from _options("## Options of every command", shared)
-    yield "`serve`, `agent`, `console` and `check` have only those that are listed with them.\n"
+    yield from _options(f"## {SHARED_OPTIONS}", shared_options())
+    yield "They follow any command that uses a node. Other commands have only the options that are listed with them.\n"
     yield "## Exit codes\n\n| code | meaning |\n|---|---|"
     yield from (f"| {code} | {meaning} |" for code, meaning in EXIT_CODES.items())
     yield ""
@@ -226,10 +224,7 @@ def _commands(name: str, group: Any, listed: Container[str] = ()) -> Iterator[st
             continue
         if example := re.search(r"^For example: (.*)$", command.help or "", re.MULTILINE):
             yield f"```sh\n{example[1]}\n```\n"
-        options = command.params
-        lists_shared_options = name == "trunkline" and inner in OWN_OPTIONS
-        if not lists_shared_options:
-            options = [option for option in options if not _is_shared(option)]
+        options = own_parameters(command)
         yield from _options("", (option for option in options if _row(option) not in listed))
 
 
@@ -238,11 +233,7 @@ def _common_options(group: Any) -> list[Any]:
     first, *others = (command.params for name, command in group.commands.items() if name != "custom")
     rows_of_others = [{_row(option) for option in options} for options in others]
     common_rows = set.intersection(*rows_of_others)
-    return [option for option in first if not _is_shared(option) and _row(option) in common_rows]
-
-
-def _is_shared(option: Any) -> bool:
-    return getattr(option, "rich_help_panel", None) == SHARED_OPTIONS
+    return [option for option in first if not is_shared(option) and _row(option) in common_rows]
 
 
 def _options(title: str, parameters: Iterable[Any]) -> Iterator[str]:
@@ -255,32 +246,8 @@ def _options(title: str, parameters: Iterable[Any]) -> Iterator[str]:
 
 
 def _row(parameter: Any) -> str:
-    """The row of a parameter, with the values that it takes, and a default that its help does not mention."""
-    meaning = _cell(getattr(parameter, "help", ""))
-    default = parameter.default
-    choices = ", ".join(f"`{choice}`" for choice in _choices(parameter.type_descriptor.annotation))
-    if values := choices or span(parameter.min, parameter.max):
-        meaning += f" Values: {values}."
-    is_plain = isinstance(default, str | float | int | Path) and not isinstance(default, bool)
-    if default and is_plain and "default" not in meaning.lower():
-        meaning += f" Default: `{default}`."
-    return f"| {_cell(_names(parameter))} | {meaning} |"
-
-
-def _choices(annotation: Any) -> list[Any]:
-    if get_origin(annotation) is Literal:
-        return list(get_args(annotation))
-    if isinstance(annotation, type) and issubclass(annotation, Enum):
-        return [member.value for member in annotation]
-    return [choice for inner in get_args(annotation) for choice in _choices(inner)]
-
-
-def _names(parameter: Any) -> str:
-    """The names of a parameter, without the long names of earlier versions, which follow the current long name."""
-    if parameter.param_type_name == "option":
-        present = [name for name in parameter.opts if name == parameter.opts[0] or not name.startswith("--")]
-        return ", ".join(f"`{name}`" for name in (*present, *parameter.secondary_opts))
-    return f"`{parameter.metavar or parameter.name.upper()}`"
+    """The row of a parameter, with the same words as in `--help`."""
+    return f"| `{_cell(title_of(parameter))}` | {_cell(meaning_of(parameter, quote='`'))} |"
 
 
 def lines() -> Iterator[str]:

@@ -5,16 +5,20 @@ from __future__ import annotations
 import os
 import sys
 from collections.abc import Mapping
+from typing import TYPE_CHECKING
 
-import typer
-
-from trunkline.cli.app import create_cli
-from trunkline.cli.command_list import Entry
-from trunkline.cli.completion import is_asked_by_zsh, zsh_code
+from trunkline.cli import completion
+from trunkline.cli.commands import Entry, all_groups, entries_of
 from trunkline.runtime.memory import collect_rarely
+
+if TYPE_CHECKING:
+    import typer
 
 TRACEBACK = "TRUNKLINE_TRACEBACK"
 """If this environment variable is set, an unexpected error is shown with its traceback."""
+
+UNUSED_MODULES = ("httpx._main", "httpcore._sync.http2", "httpcore._async.http2")
+"""Optional parts of httpx that are slow to import: its own command line, and HTTP/2."""
 
 LOCAL_COMMANDS: Mapping[str, Mapping[str, Entry]] = {
     "Inspect": {
@@ -41,14 +45,13 @@ LOCAL_COMMANDS: Mapping[str, Mapping[str, Entry]] = {
 def main() -> None:
     """Runs the command line, and exits with the codes of `trunkline.cli.errors`."""
     collect_rarely()
-    # Keeps httpx from importing its own optional command line, which is slow.
-    sys.modules.setdefault("httpx._main", None)  # type: ignore[arg-type]
+    for module in UNUSED_MODULES:
+        sys.modules.setdefault(module, None)  # type: ignore[arg-type]  # importing it fails, as if it were not installed
     try:
-        app = command_line()
-        if is_asked_by_zsh():
-            print(zsh_code(app))
+        if completion.is_requested():
+            completion.respond(entries_of(all_groups(LOCAL_COMMANDS)), command_line)
         else:
-            app()
+            command_line()()
     except Exception as error:
         if os.environ.get(TRACEBACK):
             raise
@@ -68,6 +71,8 @@ def _first_error(error: Exception) -> Exception:
 
 def command_line() -> typer.Typer:
     """All commands; each is imported when it is used."""
+    from trunkline.cli.app import create_cli  # slow to import
+
     return create_cli(LOCAL_COMMANDS)
 
 

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from tests.cli.conftest import Run
-from trunkline.cli import apply, json_files
+from trunkline.cli import files, json_files
 from trunkline.client import Client, Json
 
 ADDRESS = {"name": "a", "endpoint": "192.0.2.1"}
@@ -50,7 +50,7 @@ def test_valid_files_are_validated_only_by_the_node(run: Run, gtm: Client, monke
     Path("more.json").write_text(json.dumps({"addresses": [{"name": "b", "endpoint": "2001:DB8::1"}]}))
     with monkeypatch.context() as patch:
         patch.setattr(json_files, "MIN_OBJECTS", 1)
-        patch.delattr(apply, "read_paths")
+        patch.setattr(files, "read_paths", None)  # a call would fail
         assert "5 created" in run("apply", "gtm.json", "more.json").output
     assert gtm.get("address", "b").body["endpoint"] == "2001:db8::1"
     assert "no changes" in run("apply", "gtm.json", "more.json").output

@@ -43,8 +43,8 @@ def test_fields_and_options_have_their_limits() -> None:
     commands = "\n".join(write_reference.command_line())
     assert "| `ttl` | whole number, 1 to 86,400 | `60` |" in configuration
     assert "| `name` | text of 1 to 128 characters | required |" in configuration
-    assert re.search(r"`--every` .* Values: at least 1\. Default: `10`", commands)
+    assert re.search(r"`--every MINUTES` .* Values: at least 1\. Default: `10`", commands)
 
 
 def test_common_options_of_scenarios_are_listed_once() -> None:
-    assert "\n".join(write_reference.command_line()).count("| `--nameserver-addresses` |") == 1
+    assert "\n".join(write_reference.command_line()).count("| `--nameserver-addresses ONE,TWO,…` |") == 1

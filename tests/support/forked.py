@@ -22,7 +22,7 @@ from unittest.mock import patch
 from tests.support.forked_worker import fork_workers
 from tests.support.normal_priority import keep_priority
 from trunkline.__main__ import LOCAL_COMMANDS, main
-from trunkline.cli.app import COMMANDS
+from trunkline.cli.commands import COMMANDS
 from trunkline.lines.embedded import embedded
 
 _COMMAND_GROUPS = [*COMMANDS.values(), *LOCAL_COMMANDS.values()]
@@ -35,6 +35,7 @@ _FORKS.set_forkserver_preload(
         *sorted(_COMMAND_MODULES),
         "trunkline.serve.assembly",
         "trunkline.agents.agent",
+        "trunkline.cli.zone_files",  # which apply loads when it runs
         "httpcore",  # which a client loads with its first request
         "socketio",  # half of the other modules that the console loads
         "uvicorn.protocols.websockets.auto",

@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
-from typing import Annotated
+from typing import TYPE_CHECKING, Annotated
 
 import typer
 
@@ -13,12 +13,14 @@ from trunkline.cli.kinds import full_key, names_of
 from trunkline.cli.node_client import NodeClient
 from trunkline.cli.options import DURATION_EXAMPLES, read_duration
 from trunkline.client import Client
-from trunkline.documents.pool import Override
-from trunkline.documents.reading.read import read_document
 from trunkline.errors import NotFound
 from trunkline.reasons.shell import shell_arguments, shell_word
-from trunkline.results.documents import ApplyResult
-from trunkline.results.status import AddressStatus
+
+if TYPE_CHECKING:
+    from trunkline.documents.pool import Override
+    from trunkline.results.documents import ApplyResult
+    from trunkline.results.status import AddressStatus
+
 
 Address = Annotated[str, typer.Argument(help="Name of the address.", autocompletion=names_of("address"))]
 Addresses = Annotated[
@@ -47,12 +49,15 @@ def put_overrides(
 
 def _override_document(address: str, state: str, reason: str, duration: str | None, now: float) -> Override:
     """An override of an address, starting at `now`. Raises a usage error or DocumentError if an option is invalid."""
+    from trunkline.documents.pool import Override  # slow to import
+    from trunkline.documents.reading.read import read_document
+
     if not reason.strip():
         command = f"trunkline override --reason '…' {shell_arguments(address, state)}"
         raise typer.BadParameter(f"a reason is required: {command}")
     expires = None if duration is None else now + read_duration(duration)
     fields = {"name": address, "state": state, "reason": reason, "expires": expires}
-    return read_document(Override, fields, lambda path: f"{Override.kind} {address}")
+    return read_document(Override, fields, lambda path: f"override {address}")
 
 
 def delete_each(client: NodeClient, kind: str, names: Sequence[str], reason: str) -> ApplyResult:
@@ -74,7 +79,7 @@ def statuses_of(client: Client, names: Sequence[str]) -> Mapping[str, AddressSta
     """The status of these addresses, by name."""
     filters = {"contains": names[0]} if len(names) == 1 else {}
     wanted_names = set(names)
-    return {row.name: row for row in client.statuses(AddressStatus, **filters) if row.name in wanted_names}
+    return {row.name: row for row in client.statuses("address", **filters) if row.name in wanted_names}
 
 
 def title_of(names: Sequence[str]) -> str:

@@ -1,4 +1,4 @@
-"""The list of commands, in the groups of `trunkline --help`."""
+"""Creates the command line from the list of commands."""
 
 from __future__ import annotations
 
@@ -8,85 +8,44 @@ from typing import Annotated
 import typer
 
 from trunkline import __version__
-from trunkline.cli.command_list import Entry, Groups, create_root_class
+from trunkline.cli.command_list import create_root_class
+from trunkline.cli.commands import Groups, all_groups
 from trunkline.cli.errors import EXIT_CODES
+from trunkline.cli.help_text import SHARED_OPTIONS, parameter_rows, section
 from trunkline.cli.usage import CONTEXT_SETTINGS
 
 ABOUT = "Authoritative DNS: each user gets a healthy address on their carrier's network."
 
-COMMANDS: Groups = {
-    "Inspect": {
-        "status": Entry("Show what is wrong now, and who is affected", "trunkline.cli.status:status"),
-        "show": Entry("Show the node, all objects of a kind, or one object", "trunkline.cli.show:show"),
-        "explain": Entry("Show how the answer for a client is chosen", "trunkline.cli.explain:explain"),
-        "probe": Entry("Query the node as a client on each line", "trunkline.cli.explain:probe"),
-        "simulate": Entry("Show which answers would change if addresses failed", "trunkline.cli.explain:simulate"),
-        "references": Entry("Show which objects depend on an object", "trunkline.cli.explain:references"),
-        "history": Entry("Show who changed what, when and why", "trunkline.cli.log:history"),
-        "log": Entry("Show changes of answers and health, and alerts", "trunkline.cli.log:commands"),
-        "lines": Entry("Show and change which networks are on which line", "trunkline.cli.line_table:commands"),
-        "summary": Entry("Show the numbers of objects and health checks", "trunkline.cli.status:summary"),
-    },
-    "Change": {
-        "plan": Entry("Show what apply would change", "trunkline.cli.apply:plan"),
-        "apply": Entry("Create or replace objects from files", "trunkline.cli.apply:apply"),
-        "export": Entry("Print the configuration as YAML", "trunkline.cli.export:export"),
-        "scenario": Entry("Create the objects of a common set-up", "trunkline.cli.scenario:scenario"),
-        "enable": Entry("Enable an access domain, a pool or an address", "trunkline.cli.change:enable"),
-        "disable": Entry("Disable an access domain, a pool or an address", "trunkline.cli.change:disable"),
-        "rename": Entry("Rename an object, and all references to it", "trunkline.cli.change:rename"),
-        "delete": Entry("Delete an object", "trunkline.cli.change:delete"),
-        "rollback": Entry("Restore the configuration of an earlier revision", "trunkline.cli.change:rollback"),
-        "undo": Entry("Undo one revision, and keep the later ones", "trunkline.cli.change:undo"),
-    },
-    "Operate": {
-        "drain": Entry("Take addresses out of the answers, now or later", "trunkline.cli.drain:drain"),
-        "undrain": Entry("Put addresses back, or cancel planned maintenance", "trunkline.cli.undrain:undrain"),
-        "silence": Entry("Stop the alerts about a known failure for a time", "trunkline.cli.silence:silence"),
-        "unsilence": Entry("End a silence", "trunkline.cli.silence:unsilence"),
-        "drill": Entry("Test a failover: take a server out for a while", "trunkline.cli.drill:drill"),
-        "override": Entry("Force an address up or down", "trunkline.cli.change:override"),
-        "brake": Entry("Show or release changes of answers that are held", "trunkline.cli.operations:brake"),
-        "nodes": Entry("Show and remove nodes that share the configuration", "trunkline.cli.nodes:commands"),
-        "promote": Entry("Make a replica the primary", "trunkline.cli.nodes:promote"),
-        "token": Entry("Create, list and revoke tokens", "trunkline.cli.token:commands"),
-        "alerts": Entry("Send a test alert", "trunkline.cli.operations:alerts"),
-        "zone": Entry(
-            "Check or transfer a zone, or delete records from dynamic updates", "trunkline.cli.zone:commands"
-        ),
-        "dnssec": Entry("Show a signed zone's DS record, move the zone, or roll its key", "trunkline.cli.zone:dnssec"),
-        "cookies": Entry("Show the state of DNS cookies, or replace their secret", "trunkline.cli.operations:cookies"),
-        "healthcheck": Entry(
-            "Test whether the node answers queries, for containers", "trunkline.cli.operations:healthcheck"
-        ),
-    },
-    "Run": {},
-}
-"""The commands by group. Each has a summary that fits on one line, and the MODULE:NAME from which it is imported."""
-
 SYNONYMS: Mapping[str, str] = {"get": "show", "list": "show", "ls": "show"}
 """Names that users of other tools type. `--help` does not list them."""
 
-DETAILS = """\
-╭─ Options ────────────────────────────────────────────────────────────────────╮
-│ --version             <bool>  Show the version.                              │
-│ --help            -h  <bool>  Show this message and exit.                    │
-│ --install-completion  <bool>  Complete commands and names in this shell.     │
-│ --show-completion     <bool>  Print what that adds to the shell's settings.  │
-╰──────────────────────────────────────────────────────────────────────────────╯
-
-Exit codes:
-""" + "\n".join(f" {code:>2}  {meaning}" for code, meaning in EXIT_CODES.items())
+ROOT_OPTIONS = (
+    ("--version", "Show the version."),
+    ("--help, -h", "Show this help; after a command, the help of that command."),
+    ("--install-completion", "Complete commands and names in this shell."),
+    ("--show-completion", "Print what that adds to the shell's settings."),
+)
 
 
 def create_cli(local: Groups | None = None) -> typer.Typer:
     """The command line with all commands that use a node's API. `local` adds commands that need no node."""
-    local = local or {}
-    groups = {title: {**commands, **local.get(title, {})} for title, commands in COMMANDS.items()}
-    root_class = create_root_class(groups, SYNONYMS, ABOUT, DETAILS)
+    groups = all_groups(local or {})
+    root_class = create_root_class(groups, SYNONYMS, ABOUT, _details)
     app = typer.Typer(cls=root_class, pretty_exceptions_enable=False, context_settings=CONTEXT_SETTINGS)
     app.callback()(root_options)
     return app
+
+
+def _details() -> str:
+    """What `trunkline --help` prints below the commands."""
+    from trunkline.cli.session import shared_options  # slow to import
+
+    sections = [
+        section(f"{SHARED_OPTIONS}, after any command that uses a node", parameter_rows(shared_options())),
+        section("Options without a command", ROOT_OPTIONS),
+        section("Exit codes", [(f"{code:>2}", meaning) for code, meaning in EXIT_CODES.items()]),
+    ]
+    return "\n\n".join(sections)
 
 
 def _show_version(is_requested: bool) -> None:

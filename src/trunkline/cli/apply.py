@@ -6,29 +6,27 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
-from typing import Annotated, TypeVar
+from typing import TYPE_CHECKING, Annotated, TypeVar
 
 import typer
 
 from trunkline.cli.changes import ListAll, print_change, render_applied, render_plan
 from trunkline.cli.errors import HAS_CHANGES
-from trunkline.cli.files import read_paths, reading_warnings, with_source_lines
-from trunkline.cli.json_files import count_objects, unvalidated_sections
 from trunkline.cli.options import AllNodes, IfRevision, Origin, Paths, Reason
-from trunkline.cli.progress import waiting_for_node
 from trunkline.cli.session import Session
-from trunkline.cli.zone_files import documents_to_apply
 from trunkline.client.documents import Documents
-from trunkline.documents.reading.read import ParsedDocument
 from trunkline.errors import DocumentError, Problem
-from trunkline.results.documents import ApplyResult, Plan
 from trunkline.runtime.memory import gc_paused
 
-R = TypeVar("R", bound=ApplyResult | Plan)
+if TYPE_CHECKING:
+    from trunkline.documents.reading.read import ParsedDocument
+    from trunkline.results.documents import ApplyResult, Plan
+
+R = TypeVar("R", bound="ApplyResult | Plan")
 
 Send = Callable[[Documents], R]
 """Sends documents to the node, to apply or to plan them, and returns the node's result."""
-Parsed = tuple[ParsedDocument, ...]
+Parsed = tuple["ParsedDocument", ...]
 
 Prune = Annotated[
     bool,
@@ -53,6 +51,8 @@ def apply(
 
     For example: trunkline apply gtm.yaml --reason 'a second data centre'
     """
+    from trunkline.cli.files import with_source_lines  # slow to import
+
     session.refuse_without_token()
     send = partial(session.client.apply, why=reason, prune=prune, expected=if_revision)
     result, parsed = _send_files(session, paths, origin, send)
@@ -73,6 +73,8 @@ def plan(
 
     For example: trunkline plan gtm.yaml --prune
     """
+    from trunkline.cli.files import with_source_lines  # slow to import
+
     session.refuse_without_token()
     send = partial(session.client.plan, prune=prune)
     result, parsed = _send_files(session, paths, origin, send)
@@ -89,6 +91,10 @@ def _send_files(session: Session, paths: Sequence[Path], origin: str | None, sen
     Large JSON files are sent without validation. They are parsed only if the node reports a problem or a warning,
     because the message needs file and line. Otherwise no parsed objects are returned for them.
     """
+    from trunkline.cli.files import read_paths, reading_warnings  # slow to import
+    from trunkline.cli.json_files import count_objects, unvalidated_sections
+    from trunkline.cli.progress import waiting_for_node
+
     sections = None if origin else unvalidated_sections(session.client, paths)
     if sections is None:
         return _send_parsed(session, read_paths(paths, origin), send)
@@ -113,6 +119,10 @@ def _send_files(session: Session, paths: Sequence[Path], origin: str | None, sen
 
 
 def _send_parsed(session: Session, parsed: Parsed, send: Send[R]) -> tuple[R, Parsed]:
+    from trunkline.cli.files import reading_warnings  # slow to import
+    from trunkline.cli.progress import waiting_for_node
+    from trunkline.cli.zone_files import documents_to_apply
+
     with problems_located(parsed), waiting_for_node(len(parsed)):
         result = send(documents_to_apply(session.client, parsed))
     warnings = (*reading_warnings(parsed), *result.warnings)
@@ -135,6 +145,8 @@ def _is_in_request_body(problem: Problem) -> bool:
 @contextmanager
 def problems_located(parsed: Parsed) -> Iterator[None]:
     """Adds file and line to the problems that the node reports within this block."""
+    from trunkline.cli.files import with_source_lines  # slow to import
+
     try:
         yield
     except DocumentError as error:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from enum import StrEnum
-from typing import Annotated
+from typing import TYPE_CHECKING, Annotated
 
 import typer
 from rich.text import Text
@@ -31,9 +31,10 @@ from trunkline.cli.node_client import NodeClient
 from trunkline.cli.options import AllNodes, DryRun, IfRevision, Reason
 from trunkline.cli.output import Output, document_title, state_text
 from trunkline.cli.session import Session
-from trunkline.documents.pool import Override
 from trunkline.reasons.shell import shell_arguments
-from trunkline.results.documents import ApplyResult
+
+if TYPE_CHECKING:
+    from trunkline.results.documents import ApplyResult
 
 KindAndName = Annotated[
     list[str],
@@ -94,7 +95,7 @@ def override(
     """
     names = chosen_addresses(session.client, addresses, pools)
     if action is Action.CLEAR:
-        result = delete_each(session.client, Override.kind, names, reason)
+        result = delete_each(session.client, "override", names, reason)
     else:
         result = put_overrides(session.client, names, action.value, reason, duration)
     print_change(session, result, wait)
@@ -138,7 +139,7 @@ def _remaining_overrides(client: NodeClient, kind: str, key: str) -> Output:
         return
     is_pool = kind == "pool"
     names = [member["address"] for member in client.get(kind, key).body.get("addresses", ())] if is_pool else [key]
-    for override in client.list(Override.kind).body:
+    for override in client.list("override").body:
         name = override["name"]
         if name in names and override["state"] != "up":
             state = "drained" if override["state"] == "drain" else "forced down"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from typing import Annotated
+from typing import TYPE_CHECKING, Annotated
 
 import typer
 from rich.text import Text
@@ -14,11 +14,12 @@ from trunkline.cli.output import MAX_ROWS, STYLES, Output, count, document_title
 from trunkline.cli.session import Session
 from trunkline.cli.traffic import render_loads
 from trunkline.client.answer_groups import AnswerGroup, R, answer_text, group_answers
-from trunkline.documents.differences import difference_lines
 from trunkline.errors import Problem
-from trunkline.results.answers import AnswerChange
-from trunkline.results.documents import ApplyResult, DocumentChange, Plan
-from trunkline.results.nodes import Member, RolloutState
+
+if TYPE_CHECKING:
+    from trunkline.results.answers import AnswerChange
+    from trunkline.results.documents import ApplyResult, DocumentChange, Plan
+    from trunkline.results.nodes import Member
 
 SIGNS = {"created": "+", "changed": "~", "deleted": "-"}
 
@@ -145,6 +146,8 @@ def groups_of(answers: Iterable[R], *, list_all: bool) -> Sequence[AnswerGroup[R
 
 def _document_changes(changes: Iterable[DocumentChange]) -> Iterator[Text]:
     """Each changed document, with the values of its fields before and after."""
+    from trunkline.documents.differences import difference_lines  # slow to import
+
     changed = [change for change in changes if change.what in SIGNS]
     for change in changed[:MAX_ROWS]:
         title = f"{SIGNS[change.what]} {document_title(change.kind, change.key)}"
@@ -175,6 +178,7 @@ def _wait_for_nodes(session: Session, revision: int, *, is_override: bool) -> bo
     Returns whether all reachable nodes do. An override takes effect on a node as soon as the node has received it.
     The wait ends after NODES_TIMEOUT, unless a staged rollout is still due to reach a node.
     """
+    from trunkline.results.nodes import RolloutState  # slow to import
 
     def is_behind(node: Member) -> bool:
         revision_in_effect = node.followed if is_override else node.published

@@ -3,30 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass
 from importlib import import_module
 from inspect import signature
-from itertools import chain
 from typing import Any
 
 import typer
 from typer.core import TyperCommand, TyperGroup
 
+from trunkline.cli.commands import Entry, Groups, entries_of
+from trunkline.cli.plain_values import skip_needless_checks
 from trunkline.cli.usage import PlainCommand, group_of
-
-
-@dataclass(frozen=True, slots=True)
-class Entry:
-    """A command in the list that `trunkline --help` prints."""
-
-    about: str
-    """A summary that fits on one line."""
-    source: str
-    """MODULE:NAME of the command's function, or of its group of subcommands."""
-
-
-Groups = Mapping[str, Mapping[str, Entry]]
-"""The commands by the title of their group, and then by their name."""
 
 
 class LazyCommands(Mapping[str, Any]):
@@ -52,16 +38,18 @@ class LazyCommands(Mapping[str, Any]):
         return len(self._sources)
 
 
-def create_root_class(groups: Groups, synonyms: Mapping[str, str], about: str, details: str) -> type[TyperGroup]:
+def create_root_class(
+    groups: Groups, synonyms: Mapping[str, str], about: str, details: Callable[[], str]
+) -> type[TyperGroup]:
     """The class of a root command that has these groups. `synonyms` are other names of commands, and are not listed.
 
-    `--help` prints the list of commands, followed by `details`. Without arguments, only the list is printed.
+    `--help` prints the list of commands, and then the text of `details`. Without arguments, only the list is printed.
     """
-    entries = dict(chain.from_iterable(group.items() for group in groups.values()))
+    entries = entries_of(groups)
     name_width = max(map(len, entries)) + 2
 
     class CommandList(TyperGroup):
-        """Prints its help without the library Rich, whose import would take longer than the whole command."""
+        """The root command. Its help imports no command."""
 
         def __init__(self, **settings: Any) -> None:
             super().__init__(**settings)
@@ -69,6 +57,7 @@ def create_root_class(groups: Groups, synonyms: Mapping[str, str], about: str, d
 
         def parse_args(self, ctx: Any, args: list[str]) -> list[str]:
             """Lists the commands if there are no arguments."""
+            skip_needless_checks(self.get_params(ctx))
             if args or ctx.resilient_parsing:
                 return super().parse_args(ctx, args)
             typer.echo(self._list(ctx), nl=False)
@@ -76,7 +65,7 @@ def create_root_class(groups: Groups, synonyms: Mapping[str, str], about: str, d
 
         def format_help(self, ctx: Any, formatter: Any) -> None:
             """Writes the list of commands, and the details."""
-            formatter.write(f"{self._list(ctx)}\n{details}\n")
+            formatter.write(f"{self._list(ctx)}\n{details()}\n")
 
         def _list(self, ctx: Any) -> str:
             """The text that lists the groups, with a line for each command."""

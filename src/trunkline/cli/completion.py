@@ -1,21 +1,27 @@
 """Passes completions to the shell as plain text, so that the name of an object cannot run a command in that shell.
 
 The completion scripts are Typer's. Bash inserts a completion into the command line unchanged, Zsh runs it as code, and
-Fish quotes it.
+Fish quotes it. Typer's own responses are not used: the one for Zsh would evaluate names, and all are slow to start.
 """
 
 from __future__ import annotations
 
-import io
 import os
 import re
-from collections.abc import Callable, Iterable
-from contextlib import redirect_stdout, suppress
+import shlex
+import sys
+from collections.abc import Callable, Iterable, Mapping
+from typing import TYPE_CHECKING
+
+from trunkline.cli.commands import Entry
+
+if TYPE_CHECKING:
+    import typer
 
 REQUEST_VARIABLE = "_TRUNKLINE_COMPLETE"
 """The environment variable by which a shell asks for completions."""
 
-_SHELL_SPECIAL = re.compile(r"[^\w./+,@\x80-\U0010ffff-]")
+_SHELL_SPECIAL = re.compile(r"(?=[\x00-\x7f])[^\w./+,@-]")
 """The ASCII characters that may have a meaning in a shell."""
 
 
@@ -28,7 +34,7 @@ def offered(names: Iterable[str]) -> list[str]:
     match os.environ.get(REQUEST_VARIABLE):
         case "complete_bash":
             return [_SHELL_SPECIAL.sub(r"\\\g<0>", name) for name in usable_names]  # a backslash before each
-        case "complete_fish":  # Fish does not quote a tilde, and reads it as a home folder
+        case "complete_fish" | "complete_zsh":  # Fish does not quote a tilde, and reads it as a home folder
             return [name for name in usable_names if not name.startswith("~")]
         case _:
             return [name for name in usable_names if _is_plain(name)]
@@ -39,21 +45,72 @@ def _is_plain(name: str) -> bool:
     return name.replace("-", "").replace(".", "").replace("_", "").isalnum()
 
 
-def is_asked_by_zsh() -> bool:
-    """Whether Zsh started this process to complete a word."""
-    return os.environ.get(REQUEST_VARIABLE) == "complete_zsh"
+def is_requested() -> bool:
+    """Whether Bash, Zsh or Fish started this process to complete a word. Typer itself responds to PowerShell."""
+    return os.environ.get(REQUEST_VARIABLE) in ("complete_bash", "complete_zsh", "complete_fish")
 
 
-def zsh_code(run_command_line: Callable[[], object]) -> str:
-    """The code that offers the completions in Zsh.
+def respond(commands: Mapping[str, Entry], create_cli: Callable[[], typer.Typer]) -> None:
+    """Prints the completions for the shell that asks. For the name of a command, `create_cli` is not called."""
+    shell = os.environ[REQUEST_VARIABLE].removeprefix("complete_")
+    earlier_words, incomplete = _bash_words() if shell == "bash" else _words_of_line()
+    if earlier_words or incomplete.startswith("-"):
+        descriptions = _ask_typer(create_cli(), earlier_words, incomplete)
+    else:
+        descriptions = {name: entry.about for name, entry in commands.items() if name.startswith(incomplete)}
+    lines = [f"{word}\t{description}" if description else word for word, description in descriptions.items()]
+    if shell == "bash":
+        print("\n".join(descriptions))
+    elif shell == "zsh":
+        print(_zsh_code(lines))
+    elif os.environ.get("_TYPER_COMPLETE_FISH_ACTION") == "is-args":
+        sys.exit(0 if lines else 1)  # after a failure, Fish offers files
+    else:
+        print("\n".join(lines))
 
-    Typer's code for Zsh would evaluate names. So this asks Typer for Fish's format instead: a line for each
-    completion, with a description after a tab.
-    """
-    os.environ.update({REQUEST_VARIABLE: "complete_fish", "_TYPER_COMPLETE_FISH_ACTION": "get-args"})
-    with redirect_stdout(io.StringIO()) as printed, suppress(SystemExit):
-        run_command_line()
-    items = [_zsh_item(line) for line in printed.getvalue().split("\n") if line]
+
+def _bash_words() -> tuple[list[str], str]:
+    """The arguments before the cursor, and the word at the cursor, as Bash passes them."""
+    words = _split(os.environ["COMP_WORDS"])
+    position = int(os.environ["COMP_CWORD"])
+    return words[1:position], words[position] if position < len(words) else ""
+
+
+def _words_of_line() -> tuple[list[str], str]:
+    """The arguments before the cursor, and the word at the cursor, as Zsh and Fish pass them."""
+    line = os.environ.get("_TYPER_COMPLETE_ARGS", "")
+    arguments = _split(line)[1:]
+    if not arguments or line.endswith(" "):
+        return arguments, ""
+    return arguments[:-1], arguments[-1]
+
+
+def _split(line: str) -> list[str]:
+    """The words of a command line. The last one may lack its closing quote."""
+    lexer = shlex.shlex(line, posix=True)
+    lexer.whitespace_split = True
+    lexer.commenters = ""
+    words: list[str] = []
+    try:
+        words.extend(lexer)
+    except ValueError:
+        words.append(lexer.token)
+    return words
+
+
+def _ask_typer(cli: typer.Typer, earlier_words: list[str], incomplete: str) -> dict[str, str]:
+    """The options, subcommands or values that fit, each with its description on one line."""
+    from typer._completion_classes import BashComplete
+    from typer.main import get_command
+
+    completer = BashComplete(get_command(cli), {}, "trunkline", REQUEST_VARIABLE)
+    items = completer.get_completions(earlier_words, incomplete)
+    return {item.value: " ".join((item.help or "").split()) for item in items}
+
+
+def _zsh_code(lines: Iterable[str]) -> str:
+    """The code that offers the completions in Zsh. Each line has a word, and perhaps a description after a tab."""
+    items = [_zsh_item(line) for line in lines]
     if not items:
         return "_files"
     return f"local -a items; items=({' '.join(items)}); _describe value items"

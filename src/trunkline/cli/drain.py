@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 import time
 from collections.abc import Mapping, Sequence
-from typing import Annotated
+from typing import TYPE_CHECKING, Annotated
 
 import typer
 from rich.text import Text
@@ -29,10 +29,13 @@ from trunkline.cli.schedule import At, Repeats, TimeZone, describe_schedule, rea
 from trunkline.cli.session import Session
 from trunkline.client import Client
 from trunkline.client.drains import DrainPreview, preview_drain
-from trunkline.documents.maintenance import Maintenance
 from trunkline.errors import Conflict, NotReady
 from trunkline.reasons.shell import shell_arguments
-from trunkline.results.status import OverrideStatus
+
+if TYPE_CHECKING:
+    from trunkline.documents.maintenance import Maintenance
+    from trunkline.results.status import OverrideStatus
+
 
 COUNTDOWN_INTERVAL = 10.0
 """Seconds between two lines of the countdown."""

@@ -20,7 +20,6 @@ from trunkline.cli.output import MAX_ROWS, Output, count, first_names, format_ti
 from trunkline.cli.session import Session
 from trunkline.cli.watch import LONG_POLL_TIMEOUT
 from trunkline.client import Client
-from trunkline.documents.pool import Override
 from trunkline.errors import Conflict, NotFound, Unreachable
 from trunkline.reasons.shell import shell_arguments
 from trunkline.results.status import AddressStatus, DomainStatus, OverrideStatus, PoolStatus
@@ -150,7 +149,7 @@ def _run(client: Client, server: str, before: Situation, reason: str, duration: 
     finally:
         seconds_out = time.monotonic() - monotonic_start
         with suppress(NotFound, Conflict):  # the override has expired, or another user has replaced it
-            client.delete(Override.kind, server, why="the drill ended", expected=revision)
+            client.delete("override", server, why="the drill ended", expected=revision)
     recovered_after, not_restored = _recovery(client, server, before)
     return Report(
         address=server,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Iterator
-from typing import Annotated
+from typing import TYPE_CHECKING, Annotated
 
 import typer
 from rich.text import Text
@@ -30,7 +30,9 @@ from trunkline.cli.output import (
 )
 from trunkline.cli.session import Session
 from trunkline.cli.traffic import render_loads
-from trunkline.results.diagnostics import Considered, Explanation, ProbeRow, Simulation
+
+if TYPE_CHECKING:
+    from trunkline.results.diagnostics import Considered, Explanation, ProbeRow, Simulation
 
 Name = Annotated[str, typer.Argument(help="Domain name.", autocompletion=names_of("access_domain"))]
 Type = Annotated[str, typer.Option("--type", help="Record type.")]

@@ -13,8 +13,6 @@ import yaml
 from trunkline.cli.errors import escape_quoted, has_controls, print_error
 from trunkline.cli.session import Session, print_json
 from trunkline.client import Json, sections_of
-from trunkline.documents.kinds import OPTIONAL_SECTIONS, SECTIONS
-from trunkline.documents.reading.read import read_data
 from trunkline.runtime.memory import gc_paused
 
 WithoutSecrets = Annotated[
@@ -28,6 +26,8 @@ def export(session: Session, without_secrets: WithoutSecrets = False) -> None:
 
     For example: trunkline export > gtm.yaml
     """
+    from trunkline.documents.kinds import OPTIONAL_SECTIONS, SECTIONS  # slow to import
+
     sections = session.client.documents(secrets=not without_secrets).body
     omitted_sections = [section for section in SECTIONS if section not in sections]
     unreadable_sections = [section for section in omitted_sections if section not in OPTIONAL_SECTIONS]
@@ -42,6 +42,8 @@ def export(session: Session, without_secrets: WithoutSecrets = False) -> None:
 
 def sections_to_yaml(sections: Json) -> str:
     """The text of a YAML file for documents by section, as the node returns them."""
+    from trunkline.documents.reading.read import read_data  # slow to import
+
     documents = [parsed.document for parsed in read_data(sections, "the node")]
     texts = []
     for section, bodies in sections_of(documents).items():

@@ -11,13 +11,11 @@ from pathlib import Path
 import typer
 
 from trunkline.cli.completion import offered
+from trunkline.cli.local_transport import transport_for
 from trunkline.cli.node_address import DEFAULT_STATE, DEFAULT_URL, find_node, given_token, token_for
 from trunkline.client import Client
 from trunkline.client.http import PAGE
-from trunkline.documents.access_domain import ANSWERS_WITH
-from trunkline.documents.dns_name import normalize_name
-from trunkline.documents.kind_names import OPERATIONS, SECTION_OF
-from trunkline.documents.kinds import SECTIONS
+from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES, OPERATIONS, SECTION_OF
 from trunkline.errors import NotFound, TrunklineError
 from trunkline.reasons.shell import shell_word
 
@@ -29,7 +27,7 @@ NAMED_KINDS = tuple(kind for kind in SECTION_OF if kind not in (*OPERATIONS, "se
 
 _SPELLINGS = {
     **{kind: kind for kind in SECTION_OF},
-    **{section: model.kind for section, model in SECTIONS.items()},
+    **{section: kind for kind, section in SECTION_OF.items()},
     "domain": "access_domain",
     "domains": "access_domain",
     "location": "place",
@@ -89,8 +87,10 @@ def full_key(client: Client, kind: str, key: str) -> str:
 
 
 def _access_domain_key(client: Client, key: str) -> str:
+    from trunkline.documents.dns_name import normalize_name  # slow to import
+
     name, slash, type_ = key.rpartition("/")
-    ends_with_type = type_.upper() in ANSWERS_WITH  # domain names can contain a slash too (RFC 2317)
+    ends_with_type = type_.upper() in ACCESS_DOMAIN_TYPES  # domain names can contain a slash too (RFC 2317)
     if ends_with_type:
         with suppress(ValueError):
             key = f"{normalize_name(name)}{slash}{type_.upper()}"
@@ -108,6 +108,8 @@ def _access_domain_key(client: Client, key: str) -> str:
 
 def _normalized(name: str) -> str:
     """A domain name in its normal form; an invalid one stays as it is."""
+    from trunkline.documents.dns_name import normalize_name  # slow to import
+
     with suppress(ValueError):
         return normalize_name(name)
     return name
@@ -145,7 +147,7 @@ def with_suggestion(client: Client, error: NotFound) -> NotFound:
 def _existing_keys(client: Client, kind: str, key: str) -> Iterator[str]:
     """Yields the keys of the node's documents that `key` may mean. Without a type, it may mean an A and an AAAA."""
     lacks_type = kind == "access_domain" and "/" not in key
-    candidates = [f"{key}/{type_}" for type_ in ANSWERS_WITH] if lacks_type else [key]
+    candidates = [f"{key}/{type_}" for type_ in ACCESS_DOMAIN_TYPES] if lacks_type else [key]
     for candidate in candidates:
         if kind != "access_domain" and "/" in candidate:
             continue
@@ -218,7 +220,14 @@ def _fetch_names(context: typer.Context, kinds: Sequence[str], incomplete: str) 
     node = find_node(context, context.params.get("url") or DEFAULT_URL, state)
     explicit_token = given_token(context, context.params.get("token"), context.params.get("token_file"))
     token = token_for(node, explicit_token, state)
-    with Client(node.url, token, timeout=COMPLETION_TIMEOUT, direct=node.is_from_folder, keeps_json=False) as client:
+    with Client(
+        node.url,
+        token,
+        timeout=COMPLETION_TIMEOUT,
+        transport=transport_for(node.url),
+        direct=node.is_from_folder,
+        keeps_json=False,
+    ) as client:
         for kind in kinds:
             query = {"after": _just_before(incomplete), "limit": MAX_COMPLETIONS}
             names = (body["name"] for body in client.json("GET", f"/v1/{SECTION_OF[kind]}", query))

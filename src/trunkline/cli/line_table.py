@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from difflib import get_close_matches
 from pathlib import Path
-from typing import Annotated
+from typing import TYPE_CHECKING, Annotated
 
 import typer
 from rich.text import Text
@@ -17,9 +17,6 @@ from trunkline.cli.limited_file import read_limited
 from trunkline.cli.line_table_jobs import JOBS
 from trunkline.cli.output import MAX_ROWS, Output, count, format_time, grid, more, table
 from trunkline.cli.session import Session, create_group
-from trunkline.documents.line import CustomLine
-from trunkline.documents.line_names import code_of_line
-from trunkline.documents.reading.decode import decode_text, undecoded_problem
 from trunkline.errors import DocumentError, NotFound, Problem
 from trunkline.reasons.reason import Reason
 from trunkline.results.line_table import (
@@ -30,6 +27,9 @@ from trunkline.results.line_table import (
     TableStatus,
     TestedResolver,
 )
+
+if TYPE_CHECKING:
+    from trunkline.documents.line import CustomLine
 
 ROOT_LINE = "default"
 
@@ -96,6 +96,8 @@ def _in_file(source: str, file: Path | None) -> str:
 
 
 def _read_text(file: Path) -> str:
+    from trunkline.documents.reading.decode import decode_text, undecoded_problem  # slow to import
+
     try:
         text = decode_text(read_limited(file))
     except OSError as error:
@@ -190,6 +192,8 @@ def tree(
 
     For example: trunkline lines tree telecom
     """
+    from trunkline.documents.line import CustomLine  # slow to import
+
     rows = session.client.catalogue()
     if code is None:
         root = next(row for row in rows if row.parent is None)
@@ -212,6 +216,8 @@ def _find_code(rows: Sequence[CatalogueLine], text: str) -> str:
 
     Raises NotFound, with a suggestion of the most similar line.
     """
+    from trunkline.documents.line_names import code_of_line  # slow to import
+
     code_by_name = {name.casefold(): row.code for row in rows for name in (*row.aliases, *_names(row), row.code)}
     name = text.strip().casefold()
     code = code_by_name.get(name) or code_of_line(text)

@@ -16,8 +16,7 @@ from trunkline.cli.options import Since, Until, read_period
 from trunkline.cli.session import Command, Session, create_group
 from trunkline.client import Client
 from trunkline.client.answer_groups import AnswerGroup, group_answers
-from trunkline.documents.access_domain import ANSWERS_WITH
-from trunkline.documents.differences import body_changes, change_text
+from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES
 from trunkline.errors import NotFound
 from trunkline.results.documents import HistoryEntry, RecordedChange
 from trunkline.results.logs import LoggedAlert, LoggedDelivery, LoggedStatus, LoggedSwitch, LoggedTable
@@ -71,7 +70,7 @@ def key_in_history(client: Client, kind: str, key: str) -> str:
     try:
         keys = [full_key(client, kind, key)]
     except NotFound:  # a deleted access domain, whose type is unknown
-        keys = [f"{key}/{type_}" for type_ in ANSWERS_WITH]
+        keys = [f"{key}/{type_}" for type_ in ACCESS_DOMAIN_TYPES]
     for candidate in keys:
         if client.history(kind, candidate, limit=1, changes=1):
             return candidate
@@ -88,6 +87,8 @@ def _render_writes(writes: Iterable[HistoryEntry], *, with_values: bool) -> outp
 
 
 def _change(change: RecordedChange, *, with_values: bool) -> Text:
+    from trunkline.documents.differences import body_changes, change_text  # slow to import
+
     action = _action_of(change)
     text = Text(f"{SIGNS[action]} {output.document_title(change.kind, change.key)}", output.STYLES[action])
     if action != "changed":

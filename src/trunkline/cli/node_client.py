@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any, TypeVar
 import httpx
 
 from trunkline.cli.errors import print_error
+from trunkline.cli.local_transport import transport_for
 from trunkline.cli.node_address import POLL_INTERVAL, START_TIMEOUT, NodeAddress
 from trunkline.client import ONCE, Client, Json
 from trunkline.client.json_results import join
@@ -42,7 +43,10 @@ class NodeClient(Client):
     """A client for one command. With `keeps_json`, results can be printed as the node sent them."""
 
     def __init__(self, node: NodeAddress, token: str | None, *, timeout: float, keeps_json: bool = False) -> None:
-        super().__init__(node.url, token, timeout=timeout, direct=node.is_from_folder, keeps_json=keeps_json)
+        transport = transport_for(node.url)
+        super().__init__(
+            node.url, token, timeout=timeout, transport=transport, direct=node.is_from_folder, keeps_json=keeps_json
+        )
         self._timeout = timeout
         self._has_printed_notice = False
 

@@ -8,16 +8,16 @@ from collections.abc import Mapping
 from datetime import datetime
 from enum import StrEnum
 from pathlib import Path
-from typing import Annotated
+from typing import TYPE_CHECKING, Annotated
 
 import typer
 
 from trunkline.cli.options import LATER_EXAMPLES, read_later_time
 from trunkline.cli.output import format_time
-from trunkline.documents.maintenance import Maintenance
-from trunkline.documents.reading.read import read_document
-from trunkline.documents.time_zones import find_time_zone
 from trunkline.reasons.reason import Reason
+
+if TYPE_CHECKING:
+    from trunkline.documents.maintenance import Maintenance
 
 
 class Repeat(StrEnum):
@@ -40,6 +40,10 @@ def read_schedule(
 ) -> Maintenance:
     """The maintenance with these `fields` that starts `at` and lasts `seconds`. Raises a usage error, or
     DocumentError."""
+    from trunkline.documents.maintenance import Maintenance  # slow to import
+    from trunkline.documents.reading.read import read_document
+    from trunkline.documents.time_zones import find_time_zone
+
     if repeat and not time_zone:
         time_zone = _local_time_zone()
     zone = find_time_zone(time_zone) if time_zone else None
@@ -54,6 +58,8 @@ def read_schedule(
 
 def _local_time_zone() -> str:
     """The IANA name of this machine's time zone. Raises a usage error if it has none."""
+    from trunkline.documents.time_zones import find_time_zone  # slow to import
+
     setting = os.environ.get("TZ", "").removeprefix(":") or "/etc/localtime"
     if setting.startswith("/"):
         _, _, setting = str(Path(setting).resolve()).partition("/zoneinfo/")

@@ -15,6 +15,7 @@ import typer
 
 from trunkline.cli import node_address
 from trunkline.cli.errors import escape, escape_quoted, exit_codes, print_error
+from trunkline.cli.help_text import SHARED_OPTIONS
 from trunkline.cli.usage import PlainCommand, group_of
 from trunkline.errors import NotFound, Unauthorized
 from trunkline.runtime.destinations import plain_http_warning
@@ -30,8 +31,6 @@ REQUEST_TIMEOUT = 300.0
 
 NON_TERMINAL_WIDTH = 160
 """The width of the output, in columns, if it goes to a pipe or a file."""
-
-SHARED_OPTIONS = "Options of every command"
 
 _shared_option = partial(typer.Option, rich_help_panel=SHARED_OPTIONS)
 
@@ -122,10 +121,13 @@ def terminal() -> Console:
 
 
 def create_group(
-    about: str, commands: Mapping[str, Command], old_names: Mapping[str, str] | None = None
+    about: str, commands: Mapping[str, Command], old_names: Mapping[str, str] | None = None, default: str = ""
 ) -> typer.Typer:
-    """A group of commands. `old_names` maps former names, which still work but are not listed, to present names."""
-    group = group_of(about)
+    """A group of commands. `old_names` maps former names, which still work but are not listed, to present names.
+
+    The command `default` runs if the user names none.
+    """
+    group = group_of(about, default)
     for name, command in commands.items():
         add_command(group, command, name)
     for old_name, name in (old_names or {}).items():
@@ -152,6 +154,13 @@ def add_command(app: typer.Typer, command: Command, name: str, *, hidden: bool =
     parameters = [parameter.replace(kind=inspect.Parameter.KEYWORD_ONLY) for parameter in parameters]
     run.__signature__ = inspect.Signature(parameters)  # type: ignore[attr-defined]
     app.command(name, cls=PlainCommand, hidden=hidden)(run)
+
+
+def shared_options() -> list[Any]:
+    """The options of every command that uses a node, as Typer describes them."""
+    app = group_of("")
+    add_command(app, lambda session: None, "any")
+    return typer.main.get_command(app).params
 
 
 @contextmanager

@@ -10,7 +10,6 @@ import typer
 from rich.text import Text
 
 from trunkline.cli import kinds
-from trunkline.cli.export import body_to_yaml
 from trunkline.cli.nodes import NAMES as NODES
 from trunkline.cli.nodes import show_nodes
 from trunkline.cli.output import MAX_ROWS, Output, grid, state_text
@@ -19,10 +18,8 @@ from trunkline.cli.status import document_counts, readiness
 from trunkline.cli.tables import TABLES, health_filter, resolved_hosts, results_by_location
 from trunkline.cli.traffic import render_loads
 from trunkline.cli.watch import Watch, watch
-from trunkline.client import STATUS_TYPES, Client, Fetched, Json, StatusPage
-from trunkline.documents.failover_time import monitor_failover
+from trunkline.client import Client, Fetched, Json, StatusPage
 from trunkline.documents.kind_names import SECTION_OF
-from trunkline.documents.monitors.monitor import Monitor
 from trunkline.errors import NotFound, NotReady
 from trunkline.reasons.reason import Reason
 from trunkline.results.status import AddressStatus, DomainStatus, NodeStatus, PoolStatus, ZoneStatus
@@ -132,10 +129,10 @@ def _show_kind(session: Session, kind: str, filters: Filters) -> None:
 def _read_rows(session: Session, kind: str, limit: int, filters: Filters) -> StatusPage[object]:
     """The first `limit` rows for a table, or all rows for JSON."""
     if session.as_json:
-        rows = session.client.statuses(STATUS_TYPES[kind], **filters)
+        rows = session.client.statuses(kind, **filters)
         return StatusPage(rows, len(rows))
     order = {"order": "severity"} if kind == "address" else {}
-    return session.client.status_page(STATUS_TYPES[kind], limit=limit, **order, **filters)
+    return session.client.status_page(kind, limit=limit, **order, **filters)
 
 
 def _show_all(session: Session) -> None:
@@ -194,12 +191,19 @@ def _show_one(session: Session, kind: str, key: str) -> None:
         status = _status(client, kind, key)
         result["unconfirmed"] = client.json_of(status)["unconfirmed"] if status else []
     elif kind == "monitor":
-        failover = monitor_failover(Monitor.model_validate(fetched.body))
+        failover = _failover_time(fetched.body)
         result["failover"] = failover
     loads = _loads(client, kind, key) if status and kind in ("address", "pool") else None
     if loads:
         result["traffic"] = loads
     session.print(result, chain(_render_one(kind, fetched, status, failover), render_loads(loads or Loads())))
+
+
+def _failover_time(monitor: Json) -> Reason:
+    from trunkline.documents.failover_time import monitor_failover  # slow to import
+    from trunkline.documents.monitors.monitor import Monitor
+
+    return monitor_failover(Monitor.model_validate(monitor))
 
 
 def _loads(client: Client, kind: str, key: str) -> Loads | None:
@@ -214,7 +218,7 @@ def _status(client: Client, kind: str, key: str) -> Status | None:
     """The status of a document; None while the node is not ready."""
     name = key.rpartition("/")[0] if kind == "access_domain" else key
     try:
-        rows: Sequence[Status] = client.statuses(STATUS_TYPES[kind], contains=name)
+        rows: Sequence[Status] = client.statuses(kind, contains=name)
     except NotReady:
         return None
     by_key = {_key_of(row): row for row in rows}
@@ -226,6 +230,8 @@ def _key_of(status: Status) -> str:
 
 
 def _render_one(kind: str, fetched: Fetched[Json], status: Status | None, failover: Reason | None) -> Output:
+    from trunkline.cli.export import body_to_yaml  # slow to import
+
     yield body_to_yaml(fetched.body).rstrip()
     yield Text(f"revision {fetched.revision}", "dim")
     if isinstance(status, ZoneStatus):

@@ -19,8 +19,6 @@ from trunkline.cli.changes import print_change
 from trunkline.cli.options import DURATION_EXAMPLES, Reason, read_duration
 from trunkline.cli.output import format_time
 from trunkline.cli.session import Session
-from trunkline.documents.reading.read import read_document
-from trunkline.documents.silence import Silence
 from trunkline.reasons.shell import shell_arguments
 
 
@@ -38,6 +36,9 @@ def silence(
 
     For example: trunkline silence server-mobile --reason 'the carrier is on it' --for 4h
     """
+    from trunkline.documents.reading.read import read_document  # slow to import
+    from trunkline.documents.silence import Silence
+
     client = session.client
     seconds = read_duration(duration)
     names = chosen_addresses(client, addresses, pools)
@@ -62,4 +63,4 @@ def unsilence(session: Session, addresses: Addresses = None, *, pools: Pools = N
     For example: trunkline unsilence server-mobile
     """
     names = chosen_addresses(session.client, addresses, pools)
-    print_change(session, delete_each(session.client, Silence.kind, names, reason), wait=False)
+    print_change(session, delete_each(session.client, "silence", names, reason), wait=False)

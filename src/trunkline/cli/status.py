@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Annotated
+from typing import TYPE_CHECKING, Annotated
 
 import typer
 from rich.console import Console
@@ -16,9 +16,10 @@ from trunkline.cli.session import Session
 from trunkline.cli.watch import Watch, watch
 from trunkline.client import Json
 from trunkline.errors import NotReady
-from trunkline.results.answers import Incidents
-from trunkline.results.problems import ListedProblem, ProblemList
-from trunkline.results.status import NodeStatus
+
+if TYPE_CHECKING:
+    from trunkline.results.problems import ListedProblem, ProblemList
+    from trunkline.results.status import NodeStatus
 
 MAX_LINES = 10
 """The most lines that are printed without `--all`, unless the critical problems need more."""
@@ -65,6 +66,8 @@ def _show(session: Session, *, show_all: bool, check: bool) -> None:
 
 def _json_body(session: Session, node: NodeStatus, listed: ProblemList) -> Json:
     """The incidents with their count, the node, and the list of problems."""
+    from trunkline.results.answers import Incidents  # slow to import
+
     try:
         incidents = session.client.incidents(limit=MAX_PROBLEMS)
     except NotReady:

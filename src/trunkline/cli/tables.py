@@ -4,18 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import partial
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from rich.console import RenderableType
 from rich.text import Text
 
 from trunkline.cli import output
-from trunkline.cli.export import to_yaml
 from trunkline.client import Json
-from trunkline.documents.contact_group import Channel
-from trunkline.documents.maintenance import Maintenance
-from trunkline.results.checks import LocationStatus
-from trunkline.results.status import AddressStatus, DomainStatus, OverrideStatus, PoolStatus
+
+if TYPE_CHECKING:
+    from trunkline.results.checks import LocationStatus
+    from trunkline.results.status import AddressStatus, DomainStatus, OverrideStatus, PoolStatus
 
 URGENT_HEALTH = ("exceptional", "ok_alert", "unchecked", "overloaded", "flapping")
 """The kinds of health with which an address is listed first, the worst first."""
@@ -170,6 +169,8 @@ def health_filter(text: str) -> str:
 
 
 def _settings(rows: Iterable[Json]) -> RenderableType:
+    from trunkline.cli.export import to_yaml  # slow to import
+
     rows = list(rows)
     if not rows:
         return Text("all settings have their defaults: see docs/reference/documents.md")
@@ -177,6 +178,8 @@ def _settings(rows: Iterable[Json]) -> RenderableType:
 
 
 def _channel_titles(bodies: Iterable[Json]) -> str:
+    from trunkline.documents.contact_group import Channel  # slow to import
+
     titles = []
     for body in bodies:
         channel = Channel.model_construct(**body)  # not validated, because a newer node may have further fields
@@ -187,6 +190,8 @@ def _channel_titles(bodies: Iterable[Json]) -> str:
 
 def _maintenance(rows: Iterable[Json]) -> RenderableType:
     """Planned maintenance. A series has the times of its next occurrence."""
+    from trunkline.documents.maintenance import Maintenance  # slow to import
+
     result = output.table("address", "starts", "ends", "repeats", "by", "reason")
     for row in rows:
         planned = Maintenance.model_validate(row, extra="ignore")

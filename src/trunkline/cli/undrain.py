@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Annotated
+from typing import TYPE_CHECKING, Annotated
 
 import typer
 from rich.text import Text
@@ -16,9 +16,10 @@ from trunkline.cli.schedule import describe_schedule
 from trunkline.cli.session import Session
 from trunkline.client import Client
 from trunkline.client.drains import planned_maintenance
-from trunkline.documents.maintenance import Maintenance
-from trunkline.documents.pool import Override
 from trunkline.results.documents import ApplyResult, ChangeKind, DocumentChange, Plan
+
+if TYPE_CHECKING:
+    from trunkline.documents.maintenance import Maintenance
 
 
 def undrain(
@@ -62,12 +63,12 @@ def undrain(
 
 
 def _render_preview(plan: Plan) -> Output:
-    if any(change.kind == Override.kind for change in plan.documents):
+    if any(change.kind == "override" for change in plan.documents):
         yield from render_moves(plan)
 
 
 def _subject(change: DocumentChange) -> str:
-    if change.kind == Override.kind:
+    if change.kind == "override":
         return f"the drain or forced state of {change.key}"
     if change.what == ChangeKind.DELETED:
         return f"the planned maintenance of {change.key}"

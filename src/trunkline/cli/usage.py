@@ -6,7 +6,10 @@ import re
 from typing import Any
 
 import typer
-from typer.core import TyperCommand
+from typer.core import TyperCommand, TyperGroup
+
+from trunkline.cli.help_text import help_text, usage_words
+from trunkline.cli.plain_values import skip_needless_checks
 
 CONTEXT_SETTINGS = {"help_option_names": ["-h", "--help"]}
 
@@ -22,10 +25,19 @@ _PLAIN_MESSAGES = (
 
 
 class PlainCommand(TyperCommand):
-    """A command whose usage errors read like errors in documents."""
+    """A command with plain help, whose usage errors read like errors in documents."""
+
+    def collect_usage_pieces(self, ctx: Any) -> list[str]:
+        """The words after the command's name in the usage line of an error."""
+        return usage_words(self)
+
+    def format_help(self, ctx: Any, formatter: Any) -> None:
+        """Writes the help."""
+        formatter.write(help_text(self, ctx))
 
     def parse_args(self, ctx: Any, args: list[str]) -> list[str]:
         """Parses the arguments, and returns those that are left over. Raises BadParameter with a plain message."""
+        skip_needless_checks(self.get_params(ctx))
         try:
             return super().parse_args(ctx, args)
         except typer.BadParameter as error:
@@ -34,9 +46,37 @@ class PlainCommand(TyperCommand):
             raise
 
 
-def group_of(about: str) -> typer.Typer:
-    """A group of commands, still empty."""
+class PlainGroup(TyperGroup):
+    """A group of commands with plain help."""
+
+    default_command = ""
+    """The command that runs if the user names none. Without one, the help is printed."""
+
+    def format_help(self, ctx: Any, formatter: Any) -> None:
+        """Writes the help."""
+        formatter.write(help_text(self, ctx))
+
+    def parse_args(self, ctx: Any, args: list[str]) -> list[str]:
+        """Parses the group's own options, and returns the arguments of its command."""
+        skip_needless_checks(self.get_params(ctx))
+        names_no_command = not args or (args[0].startswith("-") and args[0] not in ("--", *ctx.help_option_names))
+        is_completing_command = ctx.resilient_parsing and not args
+        if self.default_command and names_no_command and not is_completing_command:
+            args = [self.default_command, *args]
+        if not args and self.no_args_is_help and not ctx.resilient_parsing:
+            typer.echo(ctx.get_help())
+            raise typer.Exit(2)  # wrong usage
+        return super().parse_args(ctx, args)
+
+
+def group_of(about: str, default: str = "") -> typer.Typer:
+    """A group of commands, still empty. The command `default` runs if the user names none."""
+
+    class Group(PlainGroup):
+        default_command = default
+
     return typer.Typer(
+        cls=Group,
         help=about,
         no_args_is_help=True,
         add_completion=False,

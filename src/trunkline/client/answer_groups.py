@@ -4,14 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Mapping
 from dataclasses import dataclass
-from typing import Generic, TypeVar
+from typing import TYPE_CHECKING, Generic, TypeVar
 
+from trunkline import results
 from trunkline.reasons.causes import causes_in
-from trunkline.results.answers import AnswerChange
-from trunkline.results.diagnostics import Fallback, LostLine
-from trunkline.results.logs import LoggedSwitch
 
-R = TypeVar("R", AnswerChange, Fallback, LostLine, LoggedSwitch)
+if TYPE_CHECKING:
+    from trunkline.results.answers import AnswerChange
+    from trunkline.results.diagnostics import Fallback, LostLine
+    from trunkline.results.logs import LoggedSwitch
+
+R = TypeVar("R", "AnswerChange", "Fallback", "LostLine", "LoggedSwitch")
 
 MAX_TIME_APART = 1.0
 """A change joins a group only if it happened within this many seconds of the group's first change."""
@@ -48,7 +51,7 @@ def group_answers(rows: Iterable[R], most: int | None = None) -> GroupedAnswers[
     newest_group_by_key: dict[Hashable, tuple[R, list[str]]] = {}
     for row in rows:
         key = _key(row)
-        access_domain = row.key if isinstance(row, LoggedSwitch) else row.access_domain
+        access_domain = row.key if isinstance(row, results.logs.LoggedSwitch) else row.access_domain
         if key in newest_group_by_key:
             first_row, access_domains = newest_group_by_key[key]
             if abs(_time(row) - _time(first_row)) <= MAX_TIME_APART:
@@ -81,12 +84,12 @@ def _frozen(groups: Iterable[tuple[R, list[str]]]) -> tuple[AnswerGroup[R], ...]
 
 
 def _time(row: AnswerChange | Fallback | LostLine | LoggedSwitch) -> float:
-    return row.at if isinstance(row, LoggedSwitch) else 0.0
+    return row.at if isinstance(row, results.logs.LoggedSwitch) else 0.0
 
 
 def _key(row: AnswerChange | Fallback | LostLine | LoggedSwitch) -> Hashable:
     """What the rows of a group have in common: line, answers, TTLs and causes, as far as the type of row has them."""
-    line = None if isinstance(row, Fallback) else row.line
-    before = row.before if isinstance(row, AnswerChange | LoggedSwitch) else ()
-    ttls = (row.ttl_before, row.ttl_after) if isinstance(row, AnswerChange) else ()
+    line = None if isinstance(row, results.diagnostics.Fallback) else row.line
+    before = row.before if isinstance(row, results.answers.AnswerChange | results.logs.LoggedSwitch) else ()
+    ttls = (row.ttl_before, row.ttl_after) if isinstance(row, results.answers.AnswerChange) else ()
     return line, before, row.after, ttls, frozenset(causes_in(row.reason))

@@ -8,46 +8,16 @@ from typing import Any, Generic, TypeVar, overload
 
 import httpx
 
+from trunkline import results
 from trunkline.client.decode import rows_of
 from trunkline.client.documents import DocumentClient, path_of, segment
 from trunkline.client.http import NOT_MODIFIED, Json, body_of, idempotency_key
 from trunkline.client.json_results import ResultList
 from trunkline.client.keywords import also_named
-from trunkline.client.older_problems import problems_of_older_node
 from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.role import Role
 from trunkline.errors import NotFound
-from trunkline.results.answers import Incidents, Traffic
-from trunkline.results.checks import AcceptedReports, CheckedTask, LocationStatus
-from trunkline.results.diagnostics import Delegation, Explanation, ParentDs, ProbeRow, Simulation
-from trunkline.results.documents import ApplyResult, Released, Retransferred, Rolled
-from trunkline.results.line_table import CatalogueLine, ClientLines, TableCoverage, TableStatus, TestedResolver
-from trunkline.results.logs import (
-    DeliveryResult,
-    LoggedAlert,
-    LoggedDelivery,
-    LoggedMoment,
-    LoggedStatus,
-    LoggedSwitch,
-    LoggedTable,
-)
-from trunkline.results.nodes import Member, Promoted, RemovedNode
-from trunkline.results.problems import ProblemList
-from trunkline.results.security import CookieStatus, Holder, KeyAdded, MadeToken, Retired, TokenInfo, ZoneSigningStatus
 from trunkline.results.series import DEFAULT_RANGE, Day
-from trunkline.results.status import (
-    AddressStatus,
-    Answering,
-    BrakeStatus,
-    Changes,
-    DomainStatus,
-    MonitorStatus,
-    NodeStatus,
-    PoolStatus,
-    Summary,
-    ZoneStatus,
-)
-from trunkline.results.traffic import Loads
 
 T = TypeVar("T")
 
@@ -63,38 +33,20 @@ class StatusPage(Generic[T]):
     count: int
 
 
-STATUS_TYPES: Mapping[str, type[Any]] = {
-    "address": AddressStatus,
-    "pool": PoolStatus,
-    "access_domain": DomainStatus,
-    "monitor": MonitorStatus,
-    "zone": ZoneStatus,
-    "place": LocationStatus,
-}
-"""For each kind of document that has a status: the type of that status."""
-
-_STATUS_PATHS = {status_type: f"/v1/status/{SECTION_OF[kind]}" for kind, status_type in STATUS_TYPES.items()}
-
-LOGS: Mapping[Any, str] = {
-    LoggedAlert: "alerts",
-    LoggedDelivery: "deliveries",
-    LoggedSwitch: "switches",
-    LoggedMoment: "moments",
-    LoggedStatus: "standings",
-    LoggedTable: "tables",
-}
-"""The name of each log, by the type of its entries."""
-
-_LOG_TYPES = {name: entry_type for entry_type, name in LOGS.items()}
-
-
 class Client(DocumentClient):
     """The API of one node. Raises Unreachable if there is no response, and the node's own errors."""
 
     @also_named(asker="client")
-    def explain(self, name: str, client: str, type: str = "A", *, at: float | None = None) -> Explanation:
+    def explain(
+        self, name: str, client: str, type: str = "A", *, at: float | None = None
+    ) -> results.diagnostics.Explanation:
         """How the answer for a client is chosen. With `at`, in seconds since the epoch: how it was chosen then."""
-        return self.read(Explanation, "GET", "/v1/explain", {"name": name, "from": client, "type": type, "at": at})
+        return self.read(
+            results.diagnostics.Explanation,
+            "GET",
+            "/v1/explain",
+            {"name": name, "from": client, "type": type, "at": at},
+        )
 
     def simulate(
         self,
@@ -102,105 +54,117 @@ class Client(DocumentClient):
         pools: Sequence[str] = (),
         lines: Sequence[str] = (),
         cuts: Sequence[str] = (),
-    ) -> Simulation:
+    ) -> results.diagnostics.Simulation:
         """Which answers would change if these addresses, pools or lines failed. Nothing is changed.
 
         Each item of `cuts` has the form ADDRESS:LINE, and means that the address fails only at that line's locations.
         """
         query = {"address": [*addresses], "pool": [*pools], "line": [*lines], "cut": [*cuts]}
-        return self.read(Simulation, "GET", "/v1/simulate", query)
+        return self.read(results.diagnostics.Simulation, "GET", "/v1/simulate", query)
 
     def delegation(
         self, zone: str, *, resolver: str | None = None, parent: str | None = None, port: int | None = None
-    ) -> Delegation:
+    ) -> results.diagnostics.Delegation:
         """The delegation of a zone at its parent, and the response of each of its name servers; raises NotFound."""
         query = {"resolver": resolver, "parent": parent, "port": port}
-        return self.read(Delegation, "GET", f"{path_of('zone', zone)}/delegation", query)
+        return self.read(results.diagnostics.Delegation, "GET", f"{path_of('zone', zone)}/delegation", query)
 
-    def retransfer(self, zone: str, *, why: str = "") -> Retransferred:
+    def retransfer(self, zone: str, *, why: str = "") -> results.documents.Retransferred:
         """Transfers a zone from its primary servers again, in full. Raises NotFound, or DocumentError if that fails."""
         path = f"{path_of('zone', zone)}/retransfer"
-        return self.read(Retransferred, "POST", path, {"why": why}, timeout=TRANSFER_TIMEOUT)
+        return self.read(results.documents.Retransferred, "POST", path, {"why": why}, timeout=TRANSFER_TIMEOUT)
 
-    def delete_dynamic_records(self, name: str, type: str = "", *, why: str = "") -> ApplyResult:
+    def delete_dynamic_records(self, name: str, type: str = "", *, why: str = "") -> results.documents.ApplyResult:
         """Deletes the records that dynamic updates created for a name, or only those of one `type`. Raises NotFound."""
-        return self.write(ApplyResult, "DELETE", "/v1/dynamic_records", {"name": name, "type": type, "why": why})
+        return self.write(
+            results.documents.ApplyResult, "DELETE", "/v1/dynamic_records", {"name": name, "type": type, "why": why}
+        )
 
-    def dnssec(self, zone: str) -> ZoneSigningStatus:
+    def dnssec(self, zone: str) -> results.security.ZoneSigningStatus:
         """The keys of a signed zone, its DS record, and the next step; raises NotFound."""
-        return self.read(ZoneSigningStatus, "GET", f"{path_of('zone', zone)}/dnssec")
+        return self.read(results.security.ZoneSigningStatus, "GET", f"{path_of('zone', zone)}/dnssec")
 
-    def parent_ds(self, zone: str, **servers: str | int | None) -> ParentDs:
+    def parent_ds(self, zone: str, **servers: str | int | None) -> results.diagnostics.ParentDs:
         """The DS records at the zone's parent. It takes `resolver`, `parent` and `port`, like `delegation`."""
-        return self.read(ParentDs, "GET", f"{path_of('zone', zone)}/dnssec/parent", servers)
+        return self.read(results.diagnostics.ParentDs, "GET", f"{path_of('zone', zone)}/dnssec/parent", servers)
 
-    def check_move(self, zone: str, **servers: str | int | None) -> ParentDs:
+    def check_move(self, zone: str, **servers: str | int | None) -> results.diagnostics.ParentDs:
         """The next step of a zone's move, like `parent_ds`. It stores the progress, so that waits begin.
 
         Raises DocumentError if the zone has no `move`.
         """
-        return self.write(ParentDs, "POST", f"{path_of('zone', zone)}/dnssec/move", servers)
+        return self.write(results.diagnostics.ParentDs, "POST", f"{path_of('zone', zone)}/dnssec/move", servers)
 
-    def roll_key(self, zone: str, *, why: str = "") -> KeyAdded:
+    def roll_key(self, zone: str, *, why: str = "") -> results.security.KeyAdded:
         """Adds a new key to a signed zone."""
-        return self.write(KeyAdded, "POST", f"{path_of('zone', zone)}/dnssec/roll", {"why": why})
+        return self.write(results.security.KeyAdded, "POST", f"{path_of('zone', zone)}/dnssec/roll", {"why": why})
 
-    def retire_key(self, zone: str, *, why: str = "", **servers: str | int | None) -> Retired:
+    def retire_key(self, zone: str, *, why: str = "", **servers: str | int | None) -> results.security.Retired:
         """Schedules the deletion of the old key for the time when no cache needs it any more.
 
         Raises DocumentError while the parent zone still needs the old key.
         """
-        return self.write(Retired, "POST", f"{path_of('zone', zone)}/dnssec/retire", {"why": why, **servers})
+        return self.write(
+            results.security.Retired, "POST", f"{path_of('zone', zone)}/dnssec/retire", {"why": why, **servers}
+        )
 
-    def probe(self, name: str, type: str = "A", lines: Sequence[str] = ()) -> Sequence[ProbeRow]:
+    def probe(self, name: str, type: str = "A", lines: Sequence[str] = ()) -> Sequence[results.diagnostics.ProbeRow]:
         """The answer on each line, as the node's DNS port returns it."""
-        return self.read(tuple[ProbeRow, ...], "GET", "/v1/probe", {"name": name, "type": type, "line": [*lines]})
+        return self.read(
+            tuple[results.diagnostics.ProbeRow, ...], "GET", "/v1/probe", {"name": name, "type": type, "line": [*lines]}
+        )
 
-    def status(self) -> NodeStatus:
+    def status(self) -> results.status.NodeStatus:
         """The status of the node."""
-        return self.read(NodeStatus, "GET", "/v1/status")
+        return self.read(results.status.NodeStatus, "GET", "/v1/status")
 
-    def problems(self, *, limit: int = 100) -> ProblemList:
+    def problems(self, *, limit: int = 100) -> results.problems.ProblemList:
         """Everything that is wrong now, the worst first, as Home and `trunkline status` show it."""
+        from trunkline.client.older_problems import problems_of_older_node  # slow to import
+
         try:
-            return self.read(ProblemList, "GET", "/v1/problems", {"limit": limit})
+            return self.read(results.problems.ProblemList, "GET", "/v1/problems", {"limit": limit})
         except NotFound:
             status = self.status()
-            incidents = self.incidents(limit=limit) if status.ready else Incidents(0, ())
+            incidents = self.incidents(limit=limit) if status.ready else results.answers.Incidents(0, ())
             return problems_of_older_node(status, incidents)
 
-    def incidents(self, *, limit: int = 100) -> Incidents:
+    def incidents(self, *, limit: int = 100) -> results.answers.Incidents:
         """What is wrong now, by cause, the worst first: since when, why, and what clients get instead."""
-        return self.read(Incidents, "GET", "/v1/incidents", {"limit": limit})
+        return self.read(results.answers.Incidents, "GET", "/v1/incidents", {"limit": limit})
 
-    def checks(self, addresses: Sequence[str], *, last: int = 120) -> Sequence[CheckedTask]:
+    def checks(self, addresses: Sequence[str], *, last: int = 120) -> Sequence[results.checks.CheckedTask]:
         """The results of the last checks of these addresses, by task and location, oldest first."""
-        return self.read(tuple[CheckedTask, ...], "GET", "/v1/checks", {"address": [*addresses], "last": last})
+        return self.read(
+            tuple[results.checks.CheckedTask, ...], "GET", "/v1/checks", {"address": [*addresses], "last": last}
+        )
 
-    def summary(self) -> Summary:
+    def summary(self) -> results.status.Summary:
         """The numbers of documents and checks."""
-        return self.read(Summary, "GET", "/v1/summary")
+        return self.read(results.status.Summary, "GET", "/v1/summary")
 
-    def remove_node(self, name: str) -> RemovedNode:
+    def remove_node(self, name: str) -> results.nodes.RemovedNode:
         """Removes a node that no longer exists."""
-        return self.read(RemovedNode, "DELETE", f"/v1/nodes/{segment(name)}")
+        return self.read(results.nodes.RemovedNode, "DELETE", f"/v1/nodes/{segment(name)}")
 
-    def promote_node(self, name: str = "", *, force: bool = False) -> Promoted:
+    def promote_node(self, name: str = "", *, force: bool = False) -> results.nodes.Promoted:
         """Makes a node the primary, by default the node that this client is connected to."""
-        return self.read(Promoted, "POST", "/v1/nodes/promote", {"name": name, "force": force})
+        return self.read(results.nodes.Promoted, "POST", "/v1/nodes/promote", {"name": name, "force": force})
 
-    def answering(self) -> Answering:
+    def answering(self) -> results.status.Answering:
         """Lets the node query itself, and returns that query; raises NotReady if the answer is missing or wrong."""
-        return self.read(Answering, "GET", "/healthz/dns")
+        return self.read(results.status.Answering, "GET", "/healthz/dns")
 
-    def nodes(self, revision: int | None = None, wait: float | None = None) -> Sequence[Member]:
+    def nodes(self, revision: int | None = None, wait: float | None = None) -> Sequence[results.nodes.Member]:
         """The status of every node that shares the configuration.
 
         With `revision`, waits at most `wait` seconds until all reachable nodes use that revision.
         """
-        return self.read(tuple[Member, ...], "GET", "/v1/nodes", {"revision": revision, "wait": wait})
+        return self.read(tuple[results.nodes.Member, ...], "GET", "/v1/nodes", {"revision": revision, "wait": wait})
 
-    def changes(self, *, known: str = "", wait: float = 0.0, rows: bool = True) -> tuple[Changes, str] | None:
+    def changes(
+        self, *, known: str = "", wait: float = 0.0, rows: bool = True
+    ) -> tuple[results.status.Changes, str] | None:
         """The revision of the node, and an ETag for all documents and statuses.
 
         `known` is the ETag from an earlier call. With it, the result is None if nothing changes within `wait` seconds.
@@ -211,15 +175,15 @@ class Client(DocumentClient):
         response = self.request("GET", "/v1/changes", params=query, headers=headers)
         if response.status_code == NOT_MODIFIED:
             return None
-        return self.decode(response, Changes), response.headers.get("etag", "")
+        return self.decode(response, results.status.Changes), response.headers.get("etag", "")
 
-    def traffic(self) -> Traffic:
+    def traffic(self) -> results.answers.Traffic:
         """The number of queries since the process started: in total, by access domain and by line."""
-        return self.read(Traffic, "GET", "/v1/traffic")
+        return self.read(results.answers.Traffic, "GET", "/v1/traffic")
 
-    def loads(self, addresses: Sequence[str] = (), pools: Sequence[str] = ()) -> Loads:
+    def loads(self, addresses: Sequence[str] = (), pools: Sequence[str] = ()) -> results.traffic.Loads:
         """The queries per second of these addresses, and of these pools and their addresses. The default is all."""
-        return self.read(Loads, "GET", "/v1/traffic/loads", {"address": [*addresses], "pool": [*pools]})
+        return self.read(results.traffic.Loads, "GET", "/v1/traffic/loads", {"address": [*addresses], "pool": [*pools]})
 
     def series(
         self, kinds: Sequence[str], keys: Sequence[str] = (), *, limit: int = 20, within: str = DEFAULT_RANGE
@@ -257,14 +221,14 @@ class Client(DocumentClient):
         """The first `limit` statuses of a kind. `order="severity"` puts problems first; `skip` is an offset."""
         shape = _status_type(kind)
         query = {name: value for name, value in selection.items() if value not in (None, "")}
-        response = self.request("GET", _STATUS_PATHS[shape], params={"limit": limit, **query})
+        response = self.request("GET", _status_path(shape), params={"limit": limit, **query})
         rows = self.decode(response, rows_of(shape))
         return StatusPage(rows, int(response.headers["x-total-count"]))
 
     @also_named(shape="kind")
     def status_pages(self, kind: type[object] | str, **filters: Json) -> Iterator[httpx.Response]:
         """The statuses of a kind as undecoded pages, for `Rows`, which decodes only the rows that changed."""
-        return self.pages(_STATUS_PATHS[_status_type(kind)], filters)
+        return self.pages(_status_path(_status_type(kind)), filters)
 
     @overload
     def log(self, name: type[T], *, limit: int = 100, **filters: Json) -> Sequence[T]: ...
@@ -275,80 +239,81 @@ class Client(DocumentClient):
     @also_named(shape="name")
     def log(self, name: type[Any] | str, *, limit: int = 100, **filters: Json) -> Sequence[Any]:
         """The entries of a log, such as "alerts" or LoggedAlert, newest first. Filters include `key` and `since`."""
-        log_name = name if isinstance(name, str) else LOGS[name]
-        shape = rows_of(_LOG_TYPES.get(log_name, dict))  # a newer node may have further logs
+        log_name = name if isinstance(name, str) else results.logs.LOGS[name]
+        entry_types = {log: entry_type for entry_type, log in results.logs.LOGS.items()}
+        shape: type[tuple[Any, ...]] = rows_of(entry_types.get(log_name, dict))  # a newer node may have further logs
         return self.read(shape, "GET", f"/v1/logs/{segment(log_name)}", {"limit": limit, **filters})
 
-    def brake(self) -> BrakeStatus:
+    def brake(self) -> results.status.BrakeStatus:
         """The changes of answers that the brake holds."""
-        return self.read(BrakeStatus, "GET", "/v1/brake")
+        return self.read(results.status.BrakeStatus, "GET", "/v1/brake")
 
-    def release_brake(self, *, why: str = "") -> Released:
+    def release_brake(self, *, why: str = "") -> results.documents.Released:
         """Lets the held changes take effect on every node; raises NotFound if the brake holds nothing."""
-        return self.write(Released, "POST", "/v1/brake/release", {"why": why})
+        return self.write(results.documents.Released, "POST", "/v1/brake/release", {"why": why})
 
-    def cookies(self) -> CookieStatus:
+    def cookies(self) -> results.security.CookieStatus:
         """Whether clients get DNS cookies, and the age of their secret."""
-        return self.read(CookieStatus, "GET", "/v1/cookies")
+        return self.read(results.security.CookieStatus, "GET", "/v1/cookies")
 
-    def roll_cookies(self, *, why: str = "") -> Rolled:
+    def roll_cookies(self, *, why: str = "") -> results.documents.Rolled:
         """Replaces the secret of DNS cookies, on every node."""
-        return self.write(Rolled, "POST", "/v1/cookies/roll", {"why": why})
+        return self.write(results.documents.Rolled, "POST", "/v1/cookies/roll", {"why": why})
 
-    def test_contact_group(self, name: str) -> Sequence[DeliveryResult]:
+    def test_contact_group(self, name: str) -> Sequence[results.logs.DeliveryResult]:
         """Sends a message to each channel of the group, and returns the results."""
-        return self.read(tuple[DeliveryResult, ...], "POST", f"{path_of('contact_group', name)}/test")
+        return self.read(tuple[results.logs.DeliveryResult, ...], "POST", f"{path_of('contact_group', name)}/test")
 
-    def test_unsaved_contact_group(self, group: Mapping[str, Json]) -> Sequence[DeliveryResult]:
+    def test_unsaved_contact_group(self, group: Mapping[str, Json]) -> Sequence[results.logs.DeliveryResult]:
         """Sends a message to each channel of a group that need not be saved, and returns the results."""
-        return self.read(tuple[DeliveryResult, ...], "POST", "/v1/contact_groups/test", json=dict(group))
+        return self.read(tuple[results.logs.DeliveryResult, ...], "POST", "/v1/contact_groups/test", json=dict(group))
 
-    def catalogue(self) -> Sequence[CatalogueLine]:
+    def catalogue(self) -> Sequence[results.line_table.CatalogueLine]:
         """Every line that pools can serve."""
-        return self.read(tuple[CatalogueLine, ...], "GET", "/v1/catalogue")
+        return self.read(tuple[results.line_table.CatalogueLine, ...], "GET", "/v1/catalogue")
 
-    def line_table(self) -> TableStatus:
+    def line_table(self) -> results.line_table.TableStatus:
         """The layers of the line table."""
-        return self.read(TableStatus, "GET", "/v1/line_table")
+        return self.read(results.line_table.TableStatus, "GET", "/v1/line_table")
 
-    def lines_of(self, address: str) -> ClientLines:
+    def lines_of(self, address: str) -> results.line_table.ClientLines:
         """The lines of an address, and the layers of the line table that they come from."""
-        return self.read(ClientLines, "GET", "/v1/line_table/at", {"address": address})
+        return self.read(results.line_table.ClientLines, "GET", "/v1/line_table/at", {"address": address})
 
-    def asker(self, address: str) -> ClientLines:
+    def asker(self, address: str) -> results.line_table.ClientLines:
         """An alias of `lines_of`."""
         return self.lines_of(address)
 
-    def coverage(self, line: str | None = None) -> TableCoverage:
+    def coverage(self, line: str | None = None) -> results.line_table.TableCoverage:
         """The address space of each line, or of one line and those below it; raises NotFound."""
-        return self.read(TableCoverage, "GET", "/v1/line_table/coverage", {"line": line})
+        return self.read(results.line_table.TableCoverage, "GET", "/v1/line_table/coverage", {"line": line})
 
-    def test_resolvers(self, rows: str | None = None) -> Sequence[TestedResolver]:
+    def test_resolvers(self, rows: str | None = None) -> Sequence[results.line_table.TestedResolver]:
         """Tests whether resolvers are on the lines of their carriers.
 
         `rows` is CSV with the columns address, line and name. By default, well-known resolvers are tested.
         """
-        shape = tuple[TestedResolver, ...]
+        shape = tuple[results.line_table.TestedResolver, ...]
         path = "/v1/line_table/test"
         if rows is None:
             return self.read(shape, "GET", path)
         return self.read(shape, "POST", path, content=rows.encode(), headers={"Content-Type": "text/csv"})
 
-    def me(self) -> Holder:
+    def me(self) -> results.security.Holder:
         """Name, role and expiry of the client's own token."""
-        return self.read(Holder, "GET", "/v1/me")
+        return self.read(results.security.Holder, "GET", "/v1/me")
 
     def record_login(self) -> None:
         """Records a login to the console with the client's own token."""
         self.request("POST", "/v1/logins")
 
-    def tokens(self) -> Sequence[TokenInfo]:
+    def tokens(self) -> Sequence[results.security.TokenInfo]:
         """All tokens, without their secrets."""
-        return self.read(tuple[TokenInfo, ...], "GET", "/v1/tokens")
+        return self.read(tuple[results.security.TokenInfo, ...], "GET", "/v1/tokens")
 
     def create_token(
         self, name: str, *, expires: float | None = None, role: str = Role.ADMIN, location: str | None = None
-    ) -> MadeToken:
+    ) -> results.security.MadeToken:
         """Creates a token. Its secret is only in this response.
 
         `expires` is in seconds since the epoch. `location` limits an agent's token to reports for that location.
@@ -356,7 +321,7 @@ class Client(DocumentClient):
         body = {"name": name, "expires": expires, "role": role}
         if location:
             body["place"] = location
-        return self.write(MadeToken, "POST", "/v1/tokens", json=body)
+        return self.write(results.security.MadeToken, "POST", "/v1/tokens", json=body)
 
     def revoke_token(self, name: str) -> None:
         """Revokes a token; raises NotFound."""
@@ -375,13 +340,15 @@ class Client(DocumentClient):
         return body_of(response), response.headers.get("etag", "")
 
     @also_named(place="location")
-    def report(self, location: str, reports: Sequence[Json], lookups: Sequence[Json] = ()) -> AcceptedReports:
+    def report(
+        self, location: str, reports: Sequence[Json], lookups: Sequence[Json] = ()
+    ) -> results.checks.AcceptedReports:
         """Sends check results of a location, and its lookups of flattened hosts. Returns how many of the results were
         accepted and how many ignored."""
         body = {"place": location, "reports": [*reports]}
         if lookups:  # a node that assigns no hosts may not know this field
             body["lookups"] = [*lookups]
-        return self.read(AcceptedReports, "POST", "/v1/reports", json=body)
+        return self.read(results.checks.AcceptedReports, "POST", "/v1/reports", json=body)
 
 
 def _status_type(kind: type[Any] | str) -> type[Any]:
@@ -391,6 +358,12 @@ def _status_type(kind: type[Any] | str) -> type[Any]:
     """
     if not isinstance(kind, str):
         return kind
-    if kind not in STATUS_TYPES:
-        raise NotFound(f"there is no status of the kind {kind}: write one of {', '.join(STATUS_TYPES)}")
-    return STATUS_TYPES[kind]
+    types = results.status_types.STATUS_TYPES
+    if kind not in types:
+        raise NotFound(f"there is no status of the kind {kind}: write one of {', '.join(types)}")
+    return types[kind]
+
+
+def _status_path(shape: type[Any]) -> str:
+    kinds = {status_type: kind for kind, status_type in results.status_types.STATUS_TYPES.items()}
+    return f"/v1/status/{SECTION_OF[kinds[shape]]}"

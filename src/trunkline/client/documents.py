@@ -6,26 +6,25 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache
-from typing import Any, Generic, TypeVar
+from typing import TYPE_CHECKING, Any, Generic, TypeVar
 from urllib.parse import quote
 
 import httpx
 from pydantic_core import to_json
 
+from trunkline import results
 from trunkline.client.http import HttpConnection, Json, body_of
-from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.document import Document, Part
 from trunkline.documents.kind_names import SECTION_OF
-from trunkline.documents.kinds import SECTIONS
 from trunkline.documents.reading.text_length import MAX_BODY
 from trunkline.errors import DocumentError, NotTrunkline, Problem
 from trunkline.reasons.reason import Reason
-from trunkline.results.documents import ApplyResult, HistoryEntry, Plan, Preset, References, ScenarioSetUp
-from trunkline.results.status import Dependencies
+
+if TYPE_CHECKING:
+    from trunkline.documents.document import Document
 
 T = TypeVar("T")
 
-Documents = Iterable[Document] | Mapping[str, Sequence[Json]]
+Documents = Iterable["Document"] | Mapping[str, Sequence[Json]]
 """Documents as objects, or as JSON by section. The client does not validate the JSON form; the node does."""
 
 ZONE_FILE = "text/dns"
@@ -69,23 +68,27 @@ class DocumentClient(HttpConnection):
         """A zone as a zone file; raises NotFound."""
         return self.request("GET", path_of("zone", name), headers={"Accept": ZONE_FILE}).text
 
-    def put(self, document: Document, *, why: str = "", expected: int | None = None) -> ApplyResult:
+    def put(self, document: Document, *, why: str = "", expected: int | None = None) -> results.documents.ApplyResult:
         """Creates or replaces a document. `expected` is the document's revision, or 0 if it must not exist yet."""
         path = path_of(document.kind, document.key)
         return self._change("PUT", path, why, expected, json=document.model_dump(mode="json"))
 
-    def put_zone_file(self, name: str, text: str, *, why: str = "", expected: int | None = None) -> ApplyResult:
+    def put_zone_file(
+        self, name: str, text: str, *, why: str = "", expected: int | None = None
+    ) -> results.documents.ApplyResult:
         """Creates or replaces a zone from a zone file."""
         headers = {"Content-Type": ZONE_FILE}
         return self._change("PUT", path_of("zone", name), why, expected, headers=headers, content=text.encode())
 
     def patch(
         self, kind: str, key: str, changes: Mapping[str, Json], *, why: str = "", expected: int | None = None
-    ) -> ApplyResult:
+    ) -> results.documents.ApplyResult:
         """Changes some fields of a document; None resets a field to its default."""
         return self._change("PATCH", path_of(kind, key), why, expected, json=dict(changes))
 
-    def delete(self, kind: str, key: str, *, why: str = "", expected: int | None = None) -> ApplyResult:
+    def delete(
+        self, kind: str, key: str, *, why: str = "", expected: int | None = None
+    ) -> results.documents.ApplyResult:
         """Deletes a document; raises NotFound, StillReferenced."""
         return self._change("DELETE", path_of(kind, key), why, expected)
 
@@ -94,116 +97,131 @@ class DocumentClient(HttpConnection):
         query = {} if secrets else {"secrets": False}
         return _fetched(self.request("GET", "/v1/documents", params=query))
 
-    def rollback(self, revision: int, *, why: str = "", expected: int | None = None) -> ApplyResult:
+    def rollback(self, revision: int, *, why: str = "", expected: int | None = None) -> results.documents.ApplyResult:
         """Atomically restores all documents as they were at that revision; `expected` is the revision of the store."""
-        return self.write(ApplyResult, "POST", "/v1/rollback", {"revision": revision, "why": why, "expected": expected})
+        return self.write(
+            results.documents.ApplyResult,
+            "POST",
+            "/v1/rollback",
+            {"revision": revision, "why": why, "expected": expected},
+        )
 
-    def plan_rollback(self, revision: int) -> Plan:
+    def plan_rollback(self, revision: int) -> results.documents.Plan:
         """What a rollback would change, without a write."""
-        return self.read(Plan, "GET", "/v1/rollback", {"revision": revision})
+        return self.read(results.documents.Plan, "GET", "/v1/rollback", {"revision": revision})
 
-    def undo(self, revision: int, *, why: str = "", expected: int | None = None) -> ApplyResult:
+    def undo(self, revision: int, *, why: str = "", expected: int | None = None) -> results.documents.ApplyResult:
         """Reverts the changes of that revision, and keeps later ones; `expected` is the revision of the store."""
-        return self.write(ApplyResult, "POST", "/v1/undo", {"revision": revision, "why": why, "expected": expected})
+        return self.write(
+            results.documents.ApplyResult, "POST", "/v1/undo", {"revision": revision, "why": why, "expected": expected}
+        )
 
-    def plan_undo(self, revision: int) -> Plan:
+    def plan_undo(self, revision: int) -> results.documents.Plan:
         """What `undo` would change, without a write. Raises DocumentError if later changes conflict with it."""
-        return self.read(Plan, "GET", "/v1/undo", {"revision": revision})
+        return self.read(results.documents.Plan, "GET", "/v1/undo", {"revision": revision})
 
-    def plan_deletion(self, kind: str, key: str) -> Plan:
+    def plan_deletion(self, kind: str, key: str) -> results.documents.Plan:
         """What the deletion of a document would change, without a write. Raises the errors of `delete`."""
-        return self.read(Plan, "GET", "/v1/deletion", {"kind": kind, "key": key})
+        return self.read(results.documents.Plan, "GET", "/v1/deletion", {"kind": kind, "key": key})
 
     def undrain(
         self, addresses: Sequence[str], *, planned: bool = False, series: bool = False, why: str = ""
-    ) -> ApplyResult:
+    ) -> results.documents.ApplyResult:
         """Atomically ends the overrides of these addresses. If none has one, or with `planned`, it cancels their next
         planned maintenance, and with `series` all its occurrences. Raises NotFound if there is nothing to end."""
         body = {"addresses": [*addresses], "planned": planned, "series": series}
-        return self.write(ApplyResult, "POST", "/v1/undrain", {"why": why}, json=body)
+        return self.write(results.documents.ApplyResult, "POST", "/v1/undrain", {"why": why}, json=body)
 
-    def plan_undrain(self, addresses: Sequence[str], *, planned: bool = False, series: bool = False) -> Plan:
+    def plan_undrain(
+        self, addresses: Sequence[str], *, planned: bool = False, series: bool = False
+    ) -> results.documents.Plan:
         """What `undrain` would change, without a write."""
         body = {"addresses": [*addresses], "planned": planned, "series": series}
-        return self.read(Plan, "POST", "/v1/plan/undrain", json=body)
+        return self.read(results.documents.Plan, "POST", "/v1/plan/undrain", json=body)
 
     def rename(
         self, kind: str, key: str, new: str, *, why: str = "", expected: int | None = None, store: int | None = None
-    ) -> ApplyResult:
+    ) -> results.documents.ApplyResult:
         """Renames a document together with all references to it.
 
         Two conditions are possible: `expected` is the revision that the document must have, and `store` the revision
         that the whole store must have.
         """
         query = {"kind": kind, "key": key, "to": new, "why": why, "expected": store}
-        return self.write(ApplyResult, "POST", "/v1/rename", query, headers=_condition(expected))
+        return self.write(results.documents.ApplyResult, "POST", "/v1/rename", query, headers=_condition(expected))
 
-    def plan_rename(self, kind: str, key: str, new: str) -> Plan:
+    def plan_rename(self, kind: str, key: str, new: str) -> results.documents.Plan:
         """What a new name would change, without a write. Raises the errors of `rename`."""
-        return self.read(Plan, "GET", "/v1/rename", {"kind": kind, "key": key, "to": new})
+        return self.read(results.documents.Plan, "GET", "/v1/rename", {"kind": kind, "key": key, "to": new})
 
     def apply(
         self, documents: Documents, *, why: str = "", prune: bool = False, expected: int | None = None
-    ) -> ApplyResult:
+    ) -> results.documents.ApplyResult:
         """Atomically creates or replaces these documents.
 
         `prune` deletes all other documents. `expected` is the revision of the store.
         """
         query = {"why": why, "prune": prune, "expected": expected}
-        return self.write(ApplyResult, "POST", "/v1/apply", query, **_json_content(documents))
+        return self.write(results.documents.ApplyResult, "POST", "/v1/apply", query, **_json_content(documents))
 
-    def plan(self, documents: Documents, *, prune: bool = False) -> Plan:
+    def plan(self, documents: Documents, *, prune: bool = False) -> results.documents.Plan:
         """What `apply` would change, without a write."""
-        return self.read(Plan, "POST", "/v1/plan", {"prune": prune}, **_json_content(documents))
+        return self.read(results.documents.Plan, "POST", "/v1/plan", {"prune": prune}, **_json_content(documents))
 
-    def edit_many(self, edit: Mapping[str, Json], *, why: str = "", **filters: Json) -> ApplyResult:
+    def edit_many(self, edit: Mapping[str, Json], *, why: str = "", **filters: Json) -> results.documents.ApplyResult:
         """Atomically changes many access domains. `edit` is a BulkEdit; `filters` select them as in `statuses`."""
-        return self.write(ApplyResult, "PATCH", "/v1/access_domains", {"why": why, **filters}, json=dict(edit))
+        return self.write(
+            results.documents.ApplyResult, "PATCH", "/v1/access_domains", {"why": why, **filters}, json=dict(edit)
+        )
 
-    def plan_edit(self, edit: Mapping[str, Json], **filters: Json) -> Plan:
+    def plan_edit(self, edit: Mapping[str, Json], **filters: Json) -> results.documents.Plan:
         """What `edit_many` would change, without a write."""
-        return self.read(Plan, "POST", "/v1/plan/access_domains", filters, json=dict(edit))
+        return self.read(results.documents.Plan, "POST", "/v1/plan/access_domains", filters, json=dict(edit))
 
-    def scenarios(self) -> Sequence[Preset]:
+    def scenarios(self) -> Sequence[results.documents.Preset]:
         """The preset scenarios: name, summary, and the JSON schema of the parameters."""
-        return self.read(tuple[Preset, ...], "GET", "/v1/scenarios")
+        return self.read(tuple[results.documents.Preset, ...], "GET", "/v1/scenarios")
 
     def set_up(
         self, scenario: str, parameters: Mapping[str, Json], *, why: str = "", dry_run: bool = False
-    ) -> ScenarioSetUp:
+    ) -> results.documents.ScenarioSetUp:
         """Atomically creates all documents of a preset scenario; a dry run only returns them.
 
         Without parameters, the scenario is an example with loopback addresses.
         """
         path = f"/v1/scenarios/{segment(scenario)}"
-        return self.write(ScenarioSetUp, "POST", path, {"why": why, "dry_run": dry_run}, json=dict(parameters))
+        return self.write(
+            results.documents.ScenarioSetUp, "POST", path, {"why": why, "dry_run": dry_run}, json=dict(parameters)
+        )
 
-    def references(self, kind: str, key: str) -> References:
+    def references(self, kind: str, key: str) -> results.documents.References:
         """The documents that refer to this document, directly or through others; raises NotFound."""
-        return self.read(References, "GET", "/v1/references", {"kind": kind, "key": key})
+        return self.read(results.documents.References, "GET", "/v1/references", {"kind": kind, "key": key})
 
-    def dependencies(self, kind: str, keys: Sequence[str]) -> Fetched[Dependencies]:
+    def dependencies(self, kind: str, keys: Sequence[str]) -> Fetched[results.status.Dependencies]:
         """The documents with these keys and all documents that they refer to, by section, with their statuses.
 
         Unknown keys are skipped.
         """
         response = self.request("GET", "/v1/dependencies", params={"kind": kind, "key": [*keys]})
-        return Fetched(self.decode(response, Dependencies), _revision(response))
+        return Fetched(self.decode(response, results.status.Dependencies), _revision(response))
 
     def history(
         self, kind: str | None = None, key: str | None = None, *, limit: int = 100, **filters: Json
-    ) -> Sequence[HistoryEntry]:
+    ) -> Sequence[results.documents.HistoryEntry]:
         """The writes to the store, newest first.
 
         Filters: `before` is a revision, `since` and `until` are seconds since the epoch, and `by` is the name of a
         token. `changes` limits the number of changes of each write, and leaves out fields that did not change.
         """
         query = {"kind": kind, "key": key, "limit": limit, **filters}
-        return self.read(tuple[HistoryEntry, ...], "GET", "/v1/history", query)
+        return self.read(tuple[results.documents.HistoryEntry, ...], "GET", "/v1/history", query)
 
-    def _change(self, method: str, path: str, why: str, expected: int | None, **options: Any) -> ApplyResult:
+    def _change(
+        self, method: str, path: str, why: str, expected: int | None, **options: Any
+    ) -> results.documents.ApplyResult:
         headers = {**options.pop("headers", {}), **_condition(expected)}
-        return self.write(ApplyResult, method, path, {"why": why}, headers=headers, **options)
+        return self.write(results.documents.ApplyResult, method, path, {"why": why}, headers=headers, **options)
 
 
 def read_documents(text: str, source: str = "text") -> list[Document]:
@@ -218,7 +236,10 @@ def read_documents(text: str, source: str = "text") -> list[Document]:
 
 def sections_of(documents: Iterable[Document]) -> dict[str, list[Json]]:
     """Documents by section, as in a file or a request."""
-    sections: dict[str, list[Json]] = {section: [] for section in SECTIONS}
+    from trunkline.documents.access_domain import AccessDomain  # slow to import
+    from trunkline.documents.document import Part
+
+    sections: dict[str, list[Json]] = {section: [] for section in SECTION_OF.values()}
     body_of_settings = cache(Part.without_defaults)  # many access domains share their settings
     for document in documents:
         if isinstance(document, AccessDomain):

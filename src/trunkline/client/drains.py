@@ -4,12 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 from itertools import islice
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from trunkline.client.documents import DocumentClient
-from trunkline.documents.maintenance import Maintenance, Occurrence
-from trunkline.documents.pool import Override
-from trunkline.results.documents import Plan
+
+if TYPE_CHECKING:
+    from trunkline.documents.maintenance import Maintenance, Occurrence
+    from trunkline.results.documents import Plan
+
 
 COMPARED_OCCURRENCES = 370
 """How many occurrences of a series are searched for other maintenance at the same time: a year of daily ones."""
@@ -25,6 +27,8 @@ class DrainPreview(NamedTuple):
 
 def preview_drain(client: DocumentClient, names: Collection[str], schedule: Maintenance | None = None) -> DrainPreview:
     """The preview of a drain of these addresses: now, or at the times of `schedule`."""
+    from trunkline.documents.pool import Override  # slow to import
+
     overlapping: list[str] = []
     if schedule:
         occurrences = list(islice(schedule.occurrences(client.node_time()), COMPARED_OCCURRENCES))
@@ -36,6 +40,8 @@ def preview_drain(client: DocumentClient, names: Collection[str], schedule: Main
 
 def planned_maintenance(client: DocumentClient) -> list[Maintenance]:
     """All planned maintenance. Fields that only a newer node knows are ignored."""
+    from trunkline.documents.maintenance import Maintenance  # slow to import
+
     return [Maintenance.model_validate(body, extra="ignore") for body in client.list(Maintenance.kind).body]
 
 

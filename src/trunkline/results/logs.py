@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass
 
 from trunkline.reasons.reason import Reason
@@ -121,3 +122,14 @@ class DeliveryResult:
     ok: bool
     tries: int
     detail: str
+
+
+LOGS: Mapping[type, str] = {
+    LoggedAlert: "alerts",
+    LoggedDelivery: "deliveries",
+    LoggedSwitch: "switches",
+    LoggedMoment: "moments",
+    LoggedStatus: "standings",
+    LoggedTable: "tables",
+}
+"""The name of each log, by the type of its entries."""

@@ -17,7 +17,7 @@ MAX_LISTED_ADDRESSES = 10
 """The maximum number of addresses in the field `addresses` of a problem."""
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Kind:
     """A kind of problems. `codes` are the codes of the node problems, or of their reasons, that have this kind."""
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import atexit
-import ctypes
 import gc
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
@@ -77,6 +76,8 @@ def return_large_blocks() -> None:
     table for each thread that ever wrote a table. Call this before large blocks are allocated. With other C libraries
     it has no effect.
     """
+    import ctypes  # only nodes need it
+
     with suppress(AttributeError):
         ctypes.CDLL(None).mallopt(M_MMAP_THRESHOLD, LARGE_BLOCK_BYTES)
 
