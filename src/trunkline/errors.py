@@ -23,6 +23,7 @@ TrunklineError
 ├── BadRequest           (api) the HTTP request is malformed
 ├── Unreachable          (client) no server answers at that URL
 ├── NotTrunkline         (client) the server at that URL is not a trunkline node
+├── OtherServerFailed    the name server with which a zone is compared answers no query
 └── NotReady             the node does not answer queries yet; the message says what it waits for
 
 Each interface translates them in one place: `api/errors.py` to HTTP status codes, `cli/errors.py` to exit codes.
