@@ -4,6 +4,7 @@ import asyncio
 import io
 import logging
 import socket
+from dataclasses import replace
 
 import pytest
 from structlog.testing import capture_logs
@@ -12,7 +13,10 @@ from tests.alerts.sent_alerts import Clock, Results, alert, group, running
 from tests.support.local_servers import MailServer, Webhook
 from trunkline.alerts.attempt import send_test, sender
 from trunkline.alerts.delivery import Delivery
-from trunkline.documents.contact_group import Channel, ContactGroup, Event
+from trunkline.alerts.text import Alert
+from trunkline.documents.contact_group import Channel, ContactGroup, Event, Severity
+from trunkline.health.events import AlertReasons
+from trunkline.reasons.reason import Reason
 from trunkline.results.logs import DeliveryResult
 from trunkline.runtime.destinations import Destinations, read_networks
 
@@ -59,6 +63,55 @@ async def test_a_webhook_that_recovers_gets_one_message_with_all_alerts() -> Non
         titles = [hook.got.get_nowait()["title"] for _ in range(hook.got.qsize())]
     assert [(outcome.alert, outcome.ok, outcome.tries) for outcome in outcomes] == [(1, True, 2), (2, True, 1)]
     assert titles == ["trunkline: alert 1", "trunkline: alert 1 (+1 more)"]
+
+
+def _outage(event: Event = Event.ADDR_ALERT, severity: Severity = Severity.CRITICAL) -> Alert:
+    title = Reason("fails_for", address="web-1", lines=("telecom",))
+    reasons = AlertReasons(title, Reason("is_down", cause=Reason("no_answer", seconds=1)))
+    return replace(alert(3, event), reasons=reasons, severity=severity)
+
+
+@pytest.mark.parametrize(
+    ("alerts", "message_type"),
+    [
+        ([_outage()], "failure"),
+        ([_outage(severity=Severity.WARNING)], "warning"),
+        ([_outage(Event.ADDR_RESUME)], "success"),
+        ([alert(1), _outage(), alert(4, Event.ADDR_RESUME)], "failure"),
+    ],
+    ids=["critical", "warning", "recovery", "joined"],
+)
+async def test_the_type_of_a_webhook_is_that_of_the_worst_alert(alerts: list[Alert], message_type: str) -> None:
+    results = Results()
+    delivery = Delivery(results)
+    async with Webhook().serving() as hook, running(delivery):
+        for waiting in alerts:
+            delivery.take(waiting, [group(hook.url)])
+        await results.next(len(alerts))
+    assert hook.got.get_nowait()["type"] == message_type
+
+
+async def test_each_channel_gets_alerts_and_tests_in_its_language() -> None:
+    results = Results()
+    delivery = Delivery(results)
+    async with Webhook().serving() as english, Webhook().serving() as chinese, MailServer().serving() as mail:
+        in_chinese = [Channel(url=receiver.url, language="zh") for receiver in (chinese, mail)]
+        contact = ContactGroup(name="ops", channels=(Channel(url=english.url), *in_chinese))
+        async with running(delivery):
+            delivery.take(_outage(), [contact])
+            await results.next(3)
+        await send_test(contact)
+    posted = chinese.got.get_nowait()
+    assert (posted["title"], posted["type"]) == ("trunkline: web-1 对中国电信异常", "failure")
+    assert posted["message"].splitlines()[:2] == ["不可用：1 秒内无响应", "严重，2026-01-02 03:04:08 UTC"]
+    posted_in_english = english.got.get_nowait()
+    assert posted_in_english["title"] == "trunkline: web-1 is down for China Telecom"
+    assert posted_in_english.keys() == posted.keys()
+    letter = mail.got.get_nowait()
+    assert letter["Subject"] == posted["title"]
+    assert letter.get_body().get_content().splitlines() == posted["message"].splitlines()
+    assert chinese.got.get_nowait()["message"] == "这是一条测试消息：ops 的告警将发送到此渠道。"
+    assert english.got.get_nowait()["title"] == "trunkline: a test"
 
 
 async def reason(url: str, limit: float = 20) -> str:

@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 from tests.alerts.sent_alerts import alert
 from trunkline.alerts.limits import TextLimit, characters, json_bytes, sms_size, utf8_bytes
 from trunkline.alerts.text import Alert, message_of_all
-from trunkline.documents.contact_group import Event
+from trunkline.documents.contact_group import Event, LanguageCode
 
 ROOMY = TextLimit(250, 32_768)
 SMS = TextLimit(0, 160, sms_size)
@@ -113,9 +113,12 @@ SIZES = st.sampled_from([characters, utf8_bytes, json_bytes, sms_size])
 LIMITS = st.builds(TextLimit, st.sampled_from([0, 60, 250]), st.integers(67, 5000), SIZES, st.booleans())
 
 
-@for_all(st.lists(st.tuples(TEXTS, TEXTS), min_size=1, max_size=40), LIMITS)
-def test_every_message_fits_and_contains_trunkline(texts: list[tuple[str, str]], limit: TextLimit) -> None:
-    message = message_of_all([alert(at, title=title, body=body) for at, (title, body) in enumerate(texts)], limit)
+@for_all(st.lists(st.tuples(TEXTS, TEXTS), min_size=1, max_size=40), LIMITS, st.sampled_from(["en", "zh"]))
+def test_every_message_fits_and_contains_trunkline(
+    texts: list[tuple[str, str]], limit: TextLimit, language: LanguageCode
+) -> None:
+    alerts = [alert(at, title=title, body=body) for at, (title, body) in enumerate(texts)]
+    message = message_of_all(alerts, limit, language)
     whole = f"{message.title}\r\n{message.body}" if limit.title_counts_towards_body and message.title else message.body
     assert message.body
     assert limit.size(whole) <= limit.body

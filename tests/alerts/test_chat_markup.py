@@ -46,7 +46,7 @@ def bodies(monkeypatch: pytest.MonkeyPatch) -> list[str]:
 
 
 def send(url: str, text: str) -> None:
-    assert error_of(url, lambda limit: message_of_all([alert(title=text, body=text)], limit), False) is None
+    assert error_of(url, lambda limit: message_of_all([alert(title=text, body=text)], limit), "warning") is None
 
 
 @pytest.mark.parametrize("url", CHATS)

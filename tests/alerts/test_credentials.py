@@ -59,7 +59,7 @@ def test_the_right_spelling_is_named(form: str, password: str, remedy: str) -> N
     problem = url_problem(url)
     assert problem is not None
     assert problem.parts == ("contains special characters in the user name or password", remedy)
-    assert error_of(url, lambda limit: pytest.fail("sent"), None)
+    assert error_of(url, lambda limit: pytest.fail("sent"), "info")
 
 
 @pytest.mark.parametrize(

@@ -29,10 +29,10 @@ class Post:
 
     def __init__(self, failures: int = 0) -> None:
         self.failures = failures
-        self.sent: list[tuple[str, Message, bool | None]] = []
+        self.sent: list[tuple[str, Message, str]] = []
 
-    def __call__(self, url: str, write: ComposeMessage, good: bool | None) -> str | None:
-        self.sent.append((url, write(ROOMY), good))
+    def __call__(self, url: str, write: ComposeMessage, message_type: str) -> str | None:
+        self.sent.append((url, write(ROOMY), message_type))
         self.failures -= 1
         return "the service returned HTTP 500" if self.failures >= 0 else None
 
@@ -157,7 +157,7 @@ async def test_later_alerts_get_as_many_attempts_as_earlier_ones() -> None:
         assert [(outcome.alert, outcome.ok, outcome.tries) for outcome in await results.next()] == [(2, True, 2)]
 
 
-async def test_only_recoveries_are_sent_as_good_news() -> None:
+async def test_only_recoveries_are_sent_as_a_success() -> None:
     results = Results()
     post = Post()
     clock = Clock()
@@ -167,8 +167,8 @@ async def test_only_recoveries_are_sent_as_good_news() -> None:
             clock.now += INTERVAL
             delivery.take(alert(1, event), [OPS])
             await results.next()
-    good = dict(zip(Event, (good for _, _, good in post.sent), strict=True))
-    assert {event for event, is_good in good.items() if is_good} == {
+    types = dict(zip(Event, (message_type for _, _, message_type in post.sent), strict=True))
+    assert {event for event, message_type in types.items() if message_type == "success"} == {
         Event.ADDR_RESUME,
         Event.ADDR_POOL_AVAILABLE,
         Event.NODE_RECOVERED,
@@ -182,7 +182,7 @@ class Late:
         self.calls = 0
         self.let = threading.Event()
 
-    def __call__(self, url: str, write: ComposeMessage, good: bool | None) -> str | None:
+    def __call__(self, url: str, write: ComposeMessage, message_type: str) -> str | None:
         self.calls += 1
         self.let.wait(10)
         return None
@@ -211,8 +211,8 @@ async def test_an_attempt_that_never_ends_is_given_up_and_delays_no_others() -> 
     clock = Clock()
     both = [group("json://late"), group("json://quick", name="boss")]
 
-    def send(url: str, write: ComposeMessage, good: bool | None) -> str | None:
-        return late(url, write, good) if "late" in url else None
+    def send(url: str, write: ComposeMessage, message_type: str) -> str | None:
+        return late(url, write, message_type) if "late" in url else None
 
     delivery = Delivery(results, send=send, sleep=clock.sleep, gaps=[5], limit=0.05)
     async with running(delivery):
@@ -257,7 +257,7 @@ async def test_errors_in_sending_or_reporting_do_not_stop_delivery() -> None:
     reported = []
     results = Results()
 
-    def send(url: str, write: ComposeMessage, good: bool | None) -> str | None:
+    def send(url: str, write: ComposeMessage, message_type: str) -> str | None:
         raise ValueError("json://a-secret")
 
     async def report(outcome: DeliveryResult) -> None:

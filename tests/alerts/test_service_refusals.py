@@ -83,7 +83,7 @@ async def test_a_large_incident_is_one_short_message(overflow: str, monkeypatch:
 
     async with Webhook(200, b'{"messages":[{"status":"0"}]}').serving() as service:
         lead_to(service.port, VONAGE, monkeypatch)
-        assert await asyncio.to_thread(send, f"{VONAGE}?overflow={overflow}", write, False) is None
+        assert await asyncio.to_thread(send, f"{VONAGE}?overflow={overflow}", write, "warning") is None
         got = [service.got.get_nowait()["text"] for _ in range(service.got.qsize())]
     (text,) = got
     assert len(text) <= (1600 if overflow == "upstream" else 160)

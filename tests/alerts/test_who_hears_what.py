@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import replace
 from unittest.mock import patch
 from zoneinfo import ZoneInfo
@@ -21,7 +22,7 @@ from trunkline.documents.settings import AlertSettings, Settings
 from trunkline.documents.silence import Silence
 from trunkline.health.address_status import tasks_of
 from trunkline.health.availability import Availability
-from trunkline.health.events import AlertReasons
+from trunkline.health.events import AlertReasons, Message
 from trunkline.health.tally import UNKNOWN
 from trunkline.node.event_entries import alert_entry, alert_of
 from trunkline.node.publisher import EngineUpdate
@@ -228,11 +229,31 @@ def test_what_is_not_sent_is_logged_with_the_reason() -> None:
     assert {(str(alert.not_sent), alert.groups) for alert in Site().step("?a a")} == {("it is silenced", ())}
 
 
+def _latin_words(message: Message) -> set[str]:
+    return set(re.findall("[A-Za-z]{2,}", f"{message.title} {message.body}"))
+
+
+def test_every_alert_of_these_stories_is_in_chinese_also_after_a_restart() -> None:
+    names = {"trunkline", "one", "two", "example", "com", "http", "tcp", "seen", "disks", "known", "UTC"}
+    manual = {"docs", "zh", "CN", "troubleshooting", "md"}
+    messages = []
+    for states, *_ in STORIES.values():
+        site = Site()
+        sent = [alert for state in states.split(",") for alert in site.step(state) if alert.groups]
+        from_log = [alert_of(alert_entry(alert)) for alert in sent]
+        for alerts in filter(None, [*([alert] for alert in sent), from_log]):
+            messages += [message_of_all(alerts, limit, "zh") for limit in (ROOMY, TextLimit(250, 80))]
+    assert len(messages) > 100
+    cut_names = {name[:length] for name in names for length in range(len(name))}
+    cut_names |= {name[length:] for name in names for length in range(len(name))}
+    assert set().union(*map(_latin_words, messages)) - names - cut_names - manual == set()
+
+
 def test_times_within_the_text_are_local_too() -> None:
     alert = Site().step("a")[0]
     reasons = AlertReasons(Reason("deleted"), Reason("draining", at=0, why="disks"))
-    body = replace(alert, reasons=reasons).in_time_zone(ZoneInfo("Asia/Shanghai")).body
-    assert body == "draining since 1970-01-01 08:00:00 UTC+08:00: disks"
+    body = message_of_all([replace(alert, reasons=reasons, time_zone=ZoneInfo("Asia/Shanghai"))], ROOMY).body
+    assert body.splitlines()[0] == "draining since 1970-01-01 08:00:00 UTC+08:00: disks"
 
 
 def test_a_message_ends_with_severity_local_time_and_link() -> None:

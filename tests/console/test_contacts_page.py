@@ -15,9 +15,10 @@ from playwright.sync_api import expect
 
 from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
+from tests.console.translated_steps import in_both_languages
 from trunkline.client import Client
 from trunkline.console.contacts import SERVICES, URL_EXAMPLES, channel_of
-from trunkline.console.i18n import CHINESE
+from trunkline.console.i18n import CHINESE, LANGUAGES, Translator
 from trunkline.documents.contact_group import Channel
 
 STORED_CHANNEL = {"title": "chat", "url": "json://127.0.0.1/secret"}
@@ -39,6 +40,27 @@ def test_an_empty_url_field_keeps_the_stored_url(way: str, typed: str, channel: 
 def test_all_services_are_described_in_both_languages() -> None:
     texts = [*URL_EXAMPLES, *(text for service in SERVICES.values() for text in (service.name, service.hint))]
     assert [text for text in texts if text not in CHINESE] == []
+
+
+@in_both_languages
+def test_a_new_contact_gets_the_language_of_the_console(
+    open_page: Open, console: TutorialConsole, t: Translator
+) -> None:
+    with webhook() as (port, posted), console.tutorial.node.client() as admin:
+        page = open_page("/contacts", locale=t.language)
+        expect(page.locator(".q-select").filter(has_text=t("Language of alerts"))).to_contain_text(
+            LANGUAGES[t.language]
+        )
+        page.get_by_label(t("URL"), exact=True).fill(f"http://127.0.0.1:{port}/")
+        expect(page.get_by_role("radio", name=t("Webhook"))).to_be_checked()
+        page.get_by_role("button", name=t("Send test")).click()
+        assert posted.get(timeout=20)["title"] == {"en": "trunkline: a test", "zh": "trunkline: 测试消息"}[t.language]
+        page.get_by_role("button", name=t("Save contact")).click()
+        page.get_by_role("button", name=t("Edit {name}", name=t("Webhook"))).click()
+        select = page.get_by_role("dialog").locator(".q-select").filter(has_text=t("Language of alerts"))
+        expect(select).to_contain_text(LANGUAGES[t.language])
+        (channel,) = admin.get("contact_group", t("Webhook")).body["channels"]
+        assert channel.get("language") == {"en": None, "zh": "zh"}[t.language]
 
 
 def test_an_alert_is_set_up_with_three_clicks_and_delivered(open_page: Open, console: TutorialConsole) -> None:

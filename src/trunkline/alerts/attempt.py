@@ -7,12 +7,16 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Callable
+from functools import partial
+from typing import Literal
 
 from trunkline.alerts.channels import missing_url, title_of, url_of
+from trunkline.alerts.language import alert_language
 from trunkline.alerts.limits import TextLimit
 from trunkline.alerts.text import ComposeMessage, cut, fit_message
-from trunkline.documents.contact_group import Channel, ContactGroup
+from trunkline.documents.contact_group import Channel, ContactGroup, LanguageCode
 from trunkline.health.events import Message
+from trunkline.reasons.reason import Reason
 from trunkline.results.logs import DeliveryResult
 from trunkline.runtime.destinations import DEFAULT, Destinations
 from trunkline.runtime.optional_parts import ALERTS, has_alerts
@@ -21,9 +25,13 @@ from trunkline.runtime.threads import in_daemon_thread
 TIMEOUT = 20.0
 """Seconds that one attempt may take. A message to Lark takes six seconds, because Apprise waits for its rate limit."""
 
-Send = Callable[[str, ComposeMessage, bool | None], str | None]
+MessageType = Literal["failure", "warning", "success", "info"]
+"""A critical problem, another problem, a recovery, or a test. Webhooks get it as `type`, and some services show it as
+an icon or a colour."""
+
+Send = Callable[[str, ComposeMessage, MessageType], str | None]
 """A blocking function that sends a message. Its arguments are the channel's URL, a function that writes the message,
-and whether the message is good news (None: neither good nor bad). It returns the error as text, or None on success."""
+and the type of the message. It returns the error as text, or None on success."""
 
 
 def sender(destinations: Destinations) -> Send:
@@ -32,13 +40,13 @@ def sender(destinations: Destinations) -> Send:
     Apprise is not imported until the first message is sent: most nodes never send one, and the import is slow.
     """
 
-    def send(url: str, write: ComposeMessage, is_good_news: bool | None) -> str | None:
+    def send(url: str, write: ComposeMessage, message_type: MessageType) -> str | None:
         if not has_alerts():
             return f"alerts are not installed on this node: pip install {ALERTS}"
         from trunkline.alerts.send import error_of, guarding
 
         with guarding(destinations):
-            return error_of(url, write, is_good_news)
+            return error_of(url, write, message_type)
 
     return send
 
@@ -47,12 +55,12 @@ send = sender(DEFAULT)
 """Sends to all destinations that are allowed by default."""
 
 
-def begin(send: Send, url: str, write: ComposeMessage, is_good_news: bool | None) -> asyncio.Future[str | None]:
+def begin(send: Send, url: str, write: ComposeMessage, message_type: MessageType) -> asyncio.Future[str | None]:
     """Starts an attempt in a new thread. The result of the future is the error as text, or None on success."""
 
     def attempt() -> str | None:
         try:
-            return send(url, write, is_good_news)
+            return send(url, write, message_type)
         except Exception as error:  # only its class is reported, because its text may contain secrets of the URL
             return f"internal error: {type(error).__name__}"
 
@@ -72,18 +80,21 @@ async def error_within(seconds: float, attempt: asyncio.Future[str | None]) -> s
 async def send_test(group: ContactGroup, *, limit: float = TIMEOUT, send: Send = send) -> tuple[DeliveryResult, ...]:
     """Sends a test message to each channel once, and waits at most `limit` seconds. Returns the results in the order of
     the channels. A test is not in the alert log, so the alert number in the results is 0."""
-    text = f"This is a test: alerts for the contact group {group.name} are sent to this channel."
-
-    def write(text_limit: TextLimit) -> Message:
-        return fit_message("a test", text_limit, lambda fits: cut(text, fits))
 
     async def send_to(channel: Channel) -> DeliveryResult:
         url = url_of(channel)
         title = title_of(channel)
         if url is None:
             return DeliveryResult(0, group.name, title, ok=False, tries=0, detail=missing_url(channel))
-        attempt = begin(send, url, write, is_good_news=None)
+        write = partial(_test_message, group.name, channel.language)
+        attempt = begin(send, url, write, "info")
         error = await error_within(limit, attempt)
         return DeliveryResult(0, group.name, title, ok=error is None, tries=1, detail=error or "sent")
 
     return tuple(await asyncio.gather(*map(send_to, group.channels)))
+
+
+def _test_message(group: str, language_code: LanguageCode, limit: TextLimit) -> Message:
+    language = alert_language(language_code, None)
+    body = language(Reason("test_body", name=group))
+    return fit_message(language(Reason("test_title")), limit, partial(cut, body, language))

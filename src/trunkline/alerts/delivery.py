@@ -14,11 +14,11 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import NamedTuple
 
-from trunkline.alerts.attempt import TIMEOUT, Send, begin, error_within, send
+from trunkline.alerts.attempt import TIMEOUT, MessageType, Send, begin, error_within, send
 from trunkline.alerts.channels import missing_url, title_of, url_of
 from trunkline.alerts.pace import Pace
 from trunkline.alerts.text import Alert, message_of_all
-from trunkline.documents.contact_group import BAD, Channel, ContactGroup, Severity
+from trunkline.documents.contact_group import BAD, Channel, ContactGroup, LanguageCode
 from trunkline.results.logs import DeliveryResult
 from trunkline.runtime.logs import log
 
@@ -72,7 +72,7 @@ class Delivery:
                     continue
                 destination = url_of(channel) or f"the variable {channel.url_env}"
                 outbox = self._outboxes.setdefault(destination, Outbox(channel))
-                outbox.put(alert, group.name, title_of(channel))
+                outbox.put(alert, group.name, channel)
         self._due.set()
 
     async def run(self) -> None:
@@ -144,10 +144,10 @@ class Delivery:
         return error, finished_alerts
 
     def _begin(self, url: str, batch: list[PendingAlert]) -> Attempt:
-        """Starts to send these alerts in one message."""
+        """Starts to send these alerts in one message, in the language of the newest."""
         alerts = [pending.alert for pending in batch]
-        is_good_news = not any(alert.event in BAD for alert in alerts)
-        future = begin(self._send, url, partial(message_of_all, alerts), is_good_news)
+        write = partial(message_of_all, alerts, language_code=batch[-1].language)
+        future = begin(self._send, url, write, _message_type(alerts))
         return Attempt(future, batch)
 
     async def _report_all(self, finished: Sequence[PendingAlert], error: str | None) -> None:
@@ -162,20 +162,23 @@ class Delivery:
                     log.error(f"the result of the alert `{title}` could not be logged: {failure}")
 
 
+def _message_type(alerts: Sequence[Alert]) -> MessageType:
+    """The type of a message, which follows from its worst alert."""
+    if any(alert.is_critical for alert in alerts):
+        return "failure"
+    return "warning" if any(alert.event in BAD for alert in alerts) else "success"
+
+
 @dataclass
 class PendingAlert:
     """An alert that waits to be sent to one URL."""
 
     alert: Alert
+    language: LanguageCode
+    """The language of the first channel with this URL that wants the alert."""
     receivers: dict[str, str] = field(default_factory=dict)
     """For each contact group that has a channel with this URL, the title of that channel."""
     tries: int = 0
-
-    @property
-    def is_critical(self) -> bool:
-        """Whether the alert reports a critical problem. A recovery is not urgent, although it has the severity of its
-        failure."""
-        return self.alert.event in BAD and self.alert.severity is Severity.CRITICAL
 
     def outcomes(self, error: str | None) -> list[DeliveryResult]:
         """The result of the delivery, once for each contact group. `error` is None if the alert was sent."""
@@ -208,11 +211,11 @@ class Outbox:
         """The waiting alerts by their number, oldest first."""
         self._dropped: list[PendingAlert] = []
 
-    def put(self, alert: Alert, group: str, title: str) -> None:
+    def put(self, alert: Alert, group: str, channel: Channel) -> None:
         """Adds an alert. An alert for several groups is queued only once."""
-        pending = self._waiting.setdefault(alert.number, PendingAlert(alert))
-        pending.receivers.setdefault(group, title)
-        if pending.is_critical:
+        pending = self._waiting.setdefault(alert.number, PendingAlert(alert, channel.language))
+        pending.receivers.setdefault(group, title_of(channel))
+        if pending.alert.is_critical:
             self.critical_added.set()
         self._drop_excess()
 
@@ -236,7 +239,7 @@ class Outbox:
     @property
     def has_critical(self) -> bool:
         """Whether a critical alert waits."""
-        return any(pending.is_critical for pending in self._waiting.values())
+        return any(pending.alert.is_critical for pending in self._waiting.values())
 
     @property
     def is_empty(self) -> bool:
@@ -245,7 +248,7 @@ class Outbox:
     def _drop_excess(self) -> None:
         while len(self._waiting) > MAX_WAITING:
             oldest_number = next(iter(self._waiting))
-            uncritical_numbers = (number for number, pending in self._waiting.items() if not pending.is_critical)
+            uncritical_numbers = (number for number, pending in self._waiting.items() if not pending.alert.is_critical)
             number_to_drop = next(uncritical_numbers, oldest_number)
             self._dropped.append(self._waiting.pop(number_to_drop))
             del self._dropped[:-MAX_WAITING]  # this list is limited too; it keeps the newest entries

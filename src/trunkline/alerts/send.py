@@ -45,11 +45,11 @@ _AUDIT_EVENTS = ("socket.connect", "socket.sendto")
 _DESTINATIONS: ContextVar[Destinations | None] = ContextVar("destinations", default=None)
 
 
-def error_of(url: str, write: ComposeMessage, is_good_news: bool | None) -> str | None:
+def error_of(url: str, write: ComposeMessage, message_type: str) -> str | None:
     """Sends a message, which `write` composes within the limit of the service. Returns None on success, and otherwise
     an error message that contains no part of the URL.
 
-    Some services show by an icon or colour whether a message `is_good_news`. None means neither good nor bad.
+    `message_type` is one of Apprise's types: failure, warning, success or info.
     """
     plugin = plugin_of(url)
     if plugin is None:
@@ -62,9 +62,7 @@ def error_of(url: str, write: ComposeMessage, is_good_news: bool | None) -> str 
     captured: list[Any] = []
     _CAPTURED.set(captured)
     try:
-        is_sent = channel.notify(
-            message.body, message.title, _NOTIFY_TYPES[is_good_news], body_format=NotifyFormat.TEXT
-        )
+        is_sent = channel.notify(message.body, message.title, NotifyType(message_type), body_format=NotifyFormat.TEXT)
     except Exception as error:
         is_sent = None
         captured.append(error)
@@ -94,8 +92,6 @@ def known_schemes() -> list[str]:
     """Every scheme that Apprise supports."""
     return sorted(NotificationManager().schemas())  # type: ignore[no-untyped-call]
 
-
-_NOTIFY_TYPES = {True: NotifyType.SUCCESS, False: NotifyType.WARNING, None: NotifyType.INFO}
 
 _CAPTURED: ContextVar[list[Any] | None] = ContextVar("captured", default=None)
 """Exceptions and HTTP responses that occurred while a message was sent."""

@@ -8,25 +8,17 @@ from __future__ import annotations
 from bisect import bisect_left
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
-from datetime import UTC, datetime
+from datetime import UTC
 from functools import partial
 from typing import Self
 from urllib.parse import quote
 from zoneinfo import ZoneInfo
 
+from trunkline.alerts.language import alert_language
 from trunkline.alerts.limits import TextLimit
-from trunkline.documents.contact_group import BAD, Event, Severity
-from trunkline.documents.line_names import lines_in, name_of_line
+from trunkline.documents.contact_group import BAD, Event, LanguageCode, Severity
 from trunkline.health.events import AlertReasons, Message
-from trunkline.reasons.reason import ENGLISH, Language, Reason
-
-
-def _line_name(code: str) -> str:
-    return " + ".join(map(name_of_line, lines_in(code)))
-
-
-_ENGLISH_WITH_LINE_NAMES = Language(ENGLISH.templates, {**ENGLISH.shown, "line": _line_name, "lines": _line_name})
-"""English with the names of lines instead of their codes."""
+from trunkline.reasons.reason import Language, Reason
 
 
 @dataclass(frozen=True, slots=True)
@@ -74,17 +66,22 @@ class Alert:
         severity: Severity,
     ) -> Self:
         """An alert whose title and body are rendered from these reasons."""
-        title = _ENGLISH_WITH_LINE_NAMES(reasons.title)
-        body = _ENGLISH_WITH_LINE_NAMES(reasons.body)
+        english = alert_language("en", UTC)
+        title = english(reasons.title)
+        body = english(reasons.body)
         return cls(number, at, event, kind, key, title, body, groups, reasons, severity)
 
-    def in_time_zone(self, time_zone: ZoneInfo | None) -> Self:
-        """The alert with all its times in that time zone; None is the node's time zone."""
-        formatters = dict(_ENGLISH_WITH_LINE_NAMES.shown)
-        formatters["at"] = partial(_local_time, time_zone)
-        language = Language(ENGLISH.templates, formatters)
-        body = language(self.reasons.body) if self.reasons else self.body
-        return replace(self, time_zone=time_zone, body=body)
+    @property
+    def is_critical(self) -> bool:
+        """Whether the alert reports a critical problem. A recovery is not urgent, although it has the severity of its
+        failure."""
+        return self.event in BAD and self.severity is Severity.CRITICAL
+
+    def written_in(self, language: Language) -> Self:
+        """The alert with title and body in that language. An alert without `reasons` stays in English."""
+        if self.reasons is None:
+            return self
+        return replace(self, title=language(self.reasons.title), body=language(self.reasons.body))
 
 
 MAX_TITLE = 240
@@ -120,7 +117,7 @@ Fits = Callable[[str], bool]
 """A function that checks whether a text is within a limit."""
 
 
-def message_of_all(alerts: Sequence[Alert], limit: TextLimit) -> Message:
+def message_of_all(alerts: Sequence[Alert], limit: TextLimit, language_code: LanguageCode = "en") -> Message:
     """One message for one or more alerts. Several alerts appear in full if they fit, and otherwise only as titles.
 
     The alert of a pool is left out if the message has the alert of an address that caused it. The word trunkline is
@@ -132,25 +129,28 @@ def message_of_all(alerts: Sequence[Alert], limit: TextLimit) -> Message:
         return any((address, alert.at) in address_alerts for address in alert.caused_by_addresses)
 
     alerts = _by_importance([alert for alert in alerts if not follows_from_address(alert)])
-    footer = _footer(alerts)
+    language = alert_language(language_code, alerts[0].time_zone)
+    alerts = [alert.written_in(language) for alert in alerts]
+    footer = _footer(alerts, language)
     if len(alerts) == 1:
         alert = alerts[0]
         reason, *details = alert.body.split("\n")
-        full_text = f"{alert.body}\n{_severity_and_time(alert)}"
-        lines = [reason, _severity_and_time(alert), *details]  # by importance, in case the last lines must be cut
-        compose_body = partial(_fit_lines, full_text, lines)
+        severity_and_time = _severity_and_time(alert, language)
+        full_text = f"{alert.body}\n{severity_and_time}"
+        lines = [reason, severity_and_time, *details]  # by importance, in case the last lines must be cut
+        compose_body = partial(_fit_lines, full_text, lines, language)
         return fit_message(alert.title, limit, compose_body, footer)
-    title = f"{alerts[0].title} (+{len(alerts) - 1} more)"
-    return fit_message(title, limit, partial(_fit_alerts, alerts), footer)
+    title = language(Reason("title_of_several", title=alerts[0].title, count=len(alerts) - 1))
+    return fit_message(title, limit, partial(_fit_alerts, alerts, language), footer)
 
 
-def _footer(alerts: Sequence[Alert]) -> str:
+def _footer(alerts: Sequence[Alert], language: Language) -> str:
     """The last line of a message: a link to the console's page of the address or pool, or else to its Home page. If no
     console URL is set, a message about a problem points to the manual instead."""
     first_alert = alerts[0]
     if not first_alert.console_url:
         has_problem = any(alert.event in BAD for alert in alerts)
-        return "\nWhat to do: see docs/troubleshooting.md" if has_problem else ""
+        return "\n" + language(Reason("see_troubleshooting")) if has_problem else ""
     section = {"address": "addresses", "pool": "pools"}.get(first_alert.kind)
     if section and len(alerts) == 1:
         return f"\n{first_alert.console_url}/{section}/{quote(first_alert.key, safe='')}"
@@ -183,11 +183,11 @@ def fit_message(title: str, limit: TextLimit, compose_body: Callable[[Fits], str
     return Message(title, body)
 
 
-def cut(text: str, fits: Fits) -> str:
+def cut(text: str, language: Language, fits: Fits) -> str:
     """The text, or its beginning with a note on how much is missing; empty if nothing fits."""
 
     def beginning(length: int) -> str:
-        return f"{text[:length].rstrip()} ... {len(text) - length} more characters"
+        return language(Reason("characters_left_out", text=text[:length].rstrip(), count=len(text) - length))
 
     if fits(text):
         return text
@@ -195,29 +195,29 @@ def cut(text: str, fits: Fits) -> str:
     return beginning(length) if length else ""
 
 
-def _fit_lines(full_text: str, lines: Sequence[str], fits: Fits) -> str:
+def _fit_lines(full_text: str, lines: Sequence[str], language: Language, fits: Fits) -> str:
     """The whole text if it fits; otherwise the first lines that do, and how many more there are."""
 
     def first_lines(line_count: int) -> str:
-        left_out = len(lines) - line_count
-        noun = "lines" if left_out > 1 else "line"
-        return "\n".join([*lines[:line_count], f"({left_out} more {noun})"])
+        left_out = Reason("lines_left_out", count=len(lines) - line_count)
+        return "\n".join([*lines[:line_count], language(left_out)])
 
     if fits(full_text):
         return full_text
     line_count = _largest_fitting(len(lines) - 1, lambda line_count: fits(first_lines(line_count)))
-    return first_lines(line_count) if line_count else cut("\n".join(lines), fits)
+    return first_lines(line_count) if line_count else cut("\n".join(lines), language, fits)
 
 
-def _fit_alerts(alerts: Sequence[Alert], fits: Fits) -> str:
+def _fit_alerts(alerts: Sequence[Alert], language: Language, fits: Fits) -> str:
     """The body for several alerts: all of them in full if that fits, otherwise one line each for as many as fit. If not
     even one line fits, it is the title of the first alert."""
 
     def first_lines(line_count: int) -> str:
-        return "\n".join([*lines[:line_count], f"and {len(lines) - line_count} more in the alert log"])
+        left_out = Reason("alerts_left_out", count=len(lines) - line_count)
+        return "\n".join([*lines[:line_count], language(left_out)])
 
-    lines = [_without_middle(f"{_severity_and_time(alert)} {alert.title}", _fits_title) for alert in alerts]
-    full_text = "\n\n".join(f"{alert.title}\n{alert.body}\n{_severity_and_time(alert)}" for alert in alerts)
+    lines = [_without_middle(f"{_severity_and_time(alert, language)} {alert.title}", _fits_title) for alert in alerts]
+    full_text = "\n\n".join(f"{alert.title}\n{alert.body}\n{_severity_and_time(alert, language)}" for alert in alerts)
     for text in (full_text, "\n".join(lines)):
         if fits(text):
             return text
@@ -232,7 +232,7 @@ def _by_importance(alerts: Sequence[Alert]) -> list[Alert]:
 
     def rank(alert: Alert) -> tuple[bool, int]:
         is_outdated = alert is not last_by_subject[alert.kind, alert.key] and alert.event not in _NODE_EVENTS
-        is_urgent = not is_outdated and alert.event in BAD and alert.severity is Severity.CRITICAL
+        is_urgent = not is_outdated and alert.is_critical
         event_rank = _OUTDATED_RANK if is_outdated else _RANK[alert.event]
         return not is_urgent, event_rank  # False sorts first
 
@@ -274,15 +274,8 @@ def _largest_fitting(limit: int, fits: Callable[[int], bool]) -> int:
     return bisect_left(numbers, True, key=is_too_large)
 
 
-def _severity_and_time(alert: Alert) -> str:
+def _severity_and_time(alert: Alert, language: Language) -> str:
     """Severity and local time, such as `Critical, 2026-01-02 11:04:05 UTC+08:00`."""
-    severity = alert.severity.title() if alert.event in BAD else "Resolved"
-    return f"{severity}, {_local_time(alert.time_zone, alert.at)}"
-
-
-def _local_time(time_zone: ZoneInfo | None, at: float) -> str:
-    local_time = datetime.fromtimestamp(at, UTC).astimezone(time_zone)
-    iso_text = local_time.isoformat(timespec="seconds")  # such as 2026-01-02T11:04:05+08:00
-    offset = iso_text[len("2026-01-02T11:04:05") :]
-    offset = offset.removeprefix("+00:00")  # UTC itself is written without an offset
-    return f"{local_time:%Y-%m-%d %H:%M:%S} UTC{offset}"
+    if alert.event not in BAD:
+        return language(Reason("resolved_at", at=alert.at))
+    return language(Reason("critical_at" if alert.is_critical else "warning_at", at=alert.at))

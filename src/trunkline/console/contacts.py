@@ -16,7 +16,7 @@ from trunkline.client import Client, Json
 from trunkline.console.console_state import stored_document
 from trunkline.console.drafts.draft import values_of
 from trunkline.console.forms.document import edit_document
-from trunkline.console.i18n import Translator
+from trunkline.console.i18n import LANGUAGES, Translator
 from trunkline.console.labels.setting_labels import EVENTS
 from trunkline.console.page import PageContext
 from trunkline.console.parts.data_table import Cell, DataTable
@@ -127,6 +127,7 @@ class _Channel:
     source: ui.select
     target: ui.input
     severity: ui.select
+    language: ui.select
     events: ui.select
 
 
@@ -153,7 +154,8 @@ class _Channels:
                 source=channel.source.value,
                 typed=channel.target.value or "",
             )
-            values.append(body | {"severity": channel.severity.value, "events": channel.events.value or []})
+            filters = {"severity": channel.severity.value, "events": channel.events.value or []}
+            values.append(body | filters | {"language": channel.language.value})
         return values
 
     def _add(self, saved: Channel) -> None:
@@ -171,9 +173,10 @@ class _Channels:
                 target.props["placeholder"] = f"{scheme}://…"
                 target.props("stack-label")
             severity = severity_select(t, saved.severity)
+            language = language_select(t, t.language if saved is NEW_CHANNEL else saved.language)
             names = {event: t(name) for event, name in EVENTS.items()}
             events = ui.select(names, label=t("Only these events"), value=[*map(str, saved.events)], multiple=True)
-            channel = _Channel(saved, box, title, source, target, severity, events.classes("wide"))
+            channel = _Channel(saved, box, title, source, target, severity, language, events.classes("wide"))
             self._channels.append(channel)
             ui.button(t("Remove channel"), on_click=lambda: self._remove(channel)).props("flat dense")
 
@@ -188,6 +191,11 @@ def severity_select(t: Translator, value: Severity) -> ui.select:
     select = ui.select(choices, label=t("Severity"), value=str(value)).classes("wide")
     select.props["hint"] = t("Critical: access domains have no working server, or a node has an urgent problem.")
     return select
+
+
+def language_select(t: Translator, value: str) -> ui.select:
+    """Draws the input for the language of a channel's messages."""
+    return ui.select(dict(LANGUAGES), label=t("Language of alerts"), value=value).classes("wide")
 
 
 def channel_of(saved: Channel, title: str, source: str, typed: str) -> Json:
@@ -268,10 +276,12 @@ def channel_text(t: Translator, channel: Channel) -> str:
 
 
 def _filter_text(t: Translator, channel: Channel) -> str:
-    """Which alerts a channel is limited to; empty if it receives all alerts."""
+    """Which alerts a channel is limited to, and its language; empty if it receives all alerts in English."""
     texts = [t(EVENTS[event]) for event in channel.events]
     if channel.severity is Severity.CRITICAL:
         texts.insert(0, t("Only critical alerts"))
+    if channel.language != "en":
+        texts.append(LANGUAGES[channel.language])
     return "".join(f" · {text}" for text in texts)
 
 

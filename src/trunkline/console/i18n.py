@@ -14,8 +14,9 @@ from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 from trunkline.console import locale_zh
 from trunkline.documents.line_names import lines_in
 from trunkline.errors import Conflict, DocumentError, Problem
-from trunkline.reasons.chinese import AUTOMATIC_CHANGE_REASONS, CERTIFICATE_ERRORS, STATES
+from trunkline.reasons.chinese import AUTOMATIC_CHANGE_REASONS
 from trunkline.reasons.chinese import REASONS as CHINESE_REASONS
+from trunkline.reasons.chinese_language import chinese_language
 from trunkline.reasons.direction import without_direction_marks
 from trunkline.reasons.english import TEMPLATES
 from trunkline.reasons.reason import ENGLISH, Language, Reason, reason_of
@@ -114,20 +115,10 @@ class Translator:
         """Writes reasons in the user's language. Each formatter writes the parameters that have its name."""
         formatters = {**ENGLISH.shown, **dict.fromkeys(("line", "lines", "carrier"), self.line)}
         formatters["at"] = self.time
-        formatters["judgement"] = lambda code: f"“{self(JUDGEMENT.get(code, code))}”"
         if self.language == "zh":
-            formatters |= dict.fromkeys(("kind", "kinds", "noun"), self._kind)
-            formatters["state"] = lambda state: STATES.get(state, state)
-            formatters["why"] = self.change_reason
-            formatters["error"] = self._error
-        return Language(REASONS[self.language], formatters)
-
-    def _kind(self, kind: str) -> str:
-        name = KINDS.get(kind.replace(" ", "_"))
-        return self(name) if name else kind
-
-    def _error(self, error: str | Reason) -> str:
-        return CERTIFICATE_ERRORS.get(error, error) if isinstance(error, str) else self._reasons(error)
+            return chinese_language(formatters)
+        formatters["judgement"] = lambda code: f"“{JUDGEMENT.get(code, code)}”"
+        return Language(ENGLISH_REASONS, formatters)
 
     def reason(self, reason: Reason) -> str:
         """The reason as a sentence."""

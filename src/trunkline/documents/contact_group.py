@@ -34,6 +34,9 @@ class Severity(StrEnum):
     CRITICAL = "critical"
 
 
+LanguageCode = Literal["en", "zh"]
+"""The languages of alerts: English and Simplified Chinese."""
+
 DomainEvent = Literal["addr_alert", "addr_resume", "addr_pool_unavailable", "addr_pool_available"]
 """Events that belong to an access domain; problems of a node do not."""
 
@@ -68,6 +71,7 @@ class Channel(Part):
         "a node has an urgent problem, and when that is over",
     )
     events: tuple[Event, ...] = Field((), description="the only events that it receives; default: all")
+    language: LanguageCode = Field("en", description="the language of its messages: en is English, zh is Chinese")
 
     def wants(self, event: Event, severity: Severity) -> bool:
         """Whether this channel receives an alert with this event and severity when its group is alerted."""

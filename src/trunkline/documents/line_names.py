@@ -76,9 +76,10 @@ def lines_in(code: str) -> list[str]:
     return code.split("+")
 
 
-def name_of_line(code: str) -> str:
-    """The English name of a built-in line. For any other line, its code is returned."""
-    return _rows()[code]["name"] if code in _rows() else code
+def name_of_line(code: str, *, in_chinese: bool = False) -> str:
+    """The English or Chinese name of a built-in line. For any other line, its code is returned."""
+    column = "zh" if in_chinese else "name"
+    return _rows()[code][column] if code in _rows() else code
 
 
 @cache

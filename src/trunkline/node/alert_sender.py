@@ -106,7 +106,7 @@ class AlertSender:
             self.last = max(self.last, alert.at)
             settings = self._config().settings.alerts
             console = settings.console_url or self.console_url
-            self._delivery.take(replace(alert.in_time_zone(settings.zone), console_url=console), groups)
+            self._delivery.take(replace(alert, time_zone=settings.zone, console_url=console), groups)
 
 
 async def logged_alerts(store: Store, since: float) -> Sequence[Alert]:

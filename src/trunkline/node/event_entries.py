@@ -5,14 +5,14 @@ The size of the queue is limited, but the newest statuses are never dropped."""
 from __future__ import annotations
 
 from collections import ChainMap, deque
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
 from typing import Any, cast
 
 from trunkline.alerts.text import Alert
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.contact_group import ContactGroup, Event, Severity
-from trunkline.health.events import StatusRecord, Subject, SubjectKey
+from trunkline.health.events import AlertReasons, StatusRecord, Subject, SubjectKey
 from trunkline.node.moments import moment_entry
 from trunkline.node.saved_state import read_status, status_json
 from trunkline.node.status_tracker import Statuses, not_logged
@@ -182,11 +182,18 @@ def alert_of(entry: LogEntry) -> Alert:
     not_sent = body.get("not_sent")
     return replace(
         alert,
+        reasons=_reasons_of(body) if groups else None,  # they are only needed to send the alert again
         severity=Severity(body.get("severity", "warning")),
         not_sent=read_reason(not_sent, not_sent["code"]) if not_sent else None,
         caused_by_addresses=tuple(body.get("follows", ())),
         is_flapping=body.get("flapping", False),
     )
+
+
+def _reasons_of(body: Mapping[str, Any]) -> AlertReasons:
+    """Title and body of a logged alert as data. Entries of earlier releases have only the English texts."""
+    title = read_reason(body.get("title_reason"), body["title"])
+    return AlertReasons(title, read_reason(body.get("reason"), body["body"]))
 
 
 def delivery_entry(at: float, outcome: DeliveryResult, alert: int) -> LogEntry:

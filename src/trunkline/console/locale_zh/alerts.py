@@ -3,6 +3,7 @@
 WORDS = {
     "Content and frequency of alerts": "告警的内容与频率",
     "URL of the console": "控制台 URL",
+    "Language of alerts": "告警语言",
     "Time zone": "时区",
     "Flapping (seconds)": "状态抖动（秒）",
     "the URL of the console, for links; default: the console of the node that sends": "用于告警中的链接；默认：发送告警的节点的控制台",

@@ -37,6 +37,7 @@ FIELDS = {
     "url": "URL",
     "url_env": "URL 所在的环境变量",
     "severity": "告警级别",
+    "language": "告警语言",
     "events": "事件",
     # Zones
     "ttl": "TTL",

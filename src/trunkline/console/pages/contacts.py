@@ -7,7 +7,15 @@ from itertools import chain, count
 from nicegui import ui
 
 from trunkline.client import Json
-from trunkline.console.contacts import SERVICES, Contacts, SendResults, choice_for, set_alerted, severity_select
+from trunkline.console.contacts import (
+    SERVICES,
+    Contacts,
+    SendResults,
+    choice_for,
+    language_select,
+    set_alerted,
+    severity_select,
+)
 from trunkline.console.page import Group, Page, PageContext
 from trunkline.console.parts.fields import Fields
 from trunkline.console.parts.widgets import Text, named, panel
@@ -54,6 +62,7 @@ class ContactForm:
             self._password.props("type=password autocomplete=new-password")
             self._name = fields.text("name", t("Name")).props("stack-label")
             self._severity = severity_select(t, Severity.WARNING)
+            self._language = language_select(t, t.language)
             self._results = SendResults(t)
             with ui.element("div").classes("actions"):
                 ui.button(t("Send test"), on_click=self._test).props("outline")
@@ -101,7 +110,7 @@ class ContactForm:
             raise DocumentError([Problem(place="", field=field, reason=reason)]) from None
         return {
             "name": (self._name.value or "").strip() or self._default_name(),
-            "channels": [{"url": url, "severity": self._severity.value}],
+            "channels": [{"url": url, "severity": self._severity.value, "language": self._language.value}],
         }
 
     async def _test(self) -> None:

@@ -1,0 +1,36 @@
+"""The languages of alerts, with the names of lines and with local times."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import UTC, datetime, tzinfo
+from functools import lru_cache, partial
+from typing import Any
+
+from trunkline.documents.contact_group import LanguageCode
+from trunkline.documents.line_names import lines_in, name_of_line
+from trunkline.reasons.reason import ENGLISH, Language
+
+
+@lru_cache(16)
+def alert_language(code: LanguageCode, time_zone: tzinfo | None) -> Language:
+    """Writes reasons in that language, and their times in that time zone; None is the node's time zone."""
+    formatters: dict[str, Callable[[Any], str]] = {**ENGLISH.shown, "at": partial(_local_time, time_zone)}
+    formatters |= dict.fromkeys(("line", "lines", "carrier"), partial(_line_name, code))
+    if code == "en":
+        return Language(ENGLISH.templates, formatters)
+    from trunkline.reasons.chinese_language import chinese_language  # imported late, so that a node starts sooner
+
+    return chinese_language(formatters)
+
+
+def _line_name(language: LanguageCode, code: str) -> str:
+    return " + ".join(name_of_line(line, in_chinese=language == "zh") for line in lines_in(code))
+
+
+def _local_time(time_zone: tzinfo | None, at: float) -> str:
+    local_time = datetime.fromtimestamp(at, UTC).astimezone(time_zone)
+    iso_text = local_time.isoformat(timespec="seconds")  # such as 2026-01-02T11:04:05+08:00
+    offset = iso_text[len("2026-01-02T11:04:05") :]
+    offset = offset.removeprefix("+00:00")  # UTC itself is written without an offset
+    return f"{local_time:%Y-%m-%d %H:%M:%S} UTC{offset}"

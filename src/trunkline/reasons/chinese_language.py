@@ -1,0 +1,46 @@
+"""Writes reasons in Chinese, including the parameters that are English words, such as a kind or a state."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from trunkline.reasons.chinese import AUTOMATIC_CHANGE_REASONS, CERTIFICATE_ERRORS, REASONS, STATES
+from trunkline.reasons.reason import Language, Reason
+
+KINDS = {
+    "zone": "区域",
+    "monitor": "监控",
+    "address": "地址",
+    "pool": "地址池",
+    "access_domain": "接入域名",
+    "line": "线路",
+    "override": "强制状态",
+    "maintenance": "维护",
+    "silence": "静默",
+    "place": "探测点",
+    "contact_group": "联系人组",
+    "settings": "设置",
+    "token": "令牌",
+}
+"""The kinds of objects, as nouns in a sentence."""
+
+JUDGEMENTS = {"any_ok": "至少一个", "p30_ok": "至少 30%", "p50_ok": "至少 50%", "p70_ok": "至少 70%", "all_ok": "全部"}
+"""Judgement → how many members must be up."""
+
+
+def chinese_language(formatters: Mapping[str, Callable[[Any], str]]) -> Language:
+    """Chinese, with the caller's `formatters` for what depends on the reader, such as times and the names of lines."""
+
+    def error_text(error: str | Reason) -> str:
+        return CERTIFICATE_ERRORS.get(error, error) if isinstance(error, str) else language(error)
+
+    words: dict[str, Callable[[Any], str]] = {
+        **dict.fromkeys(("kind", "kinds", "noun"), lambda kind: KINDS.get(kind.replace(" ", "_"), kind)),
+        "judgement": lambda code: f"“{JUDGEMENTS.get(code, code)}”",
+        "state": lambda state: STATES.get(state, state),
+        "why": lambda why: AUTOMATIC_CHANGE_REASONS.get(why, why),
+        "error": error_text,
+    }
+    language = Language(REASONS, {**formatters, **words})
+    return language
