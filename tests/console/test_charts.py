@@ -100,7 +100,7 @@ def test_pages_show_queries_failovers_latency_and_uptime(open_page: Open, consol
     console.tutorial.servers["unicom"].kill()
     page = open_page("/domains/gtm.example.com/A")
     items = page.get_by_role("listitem")
-    expect(page.get_by_text("Failed over", exact=True)).to_be_visible()
+    expect(page.get_by_text("Failed over", exact=True).first).to_be_visible()
     page.get_by_role("button", name="Queries by line").click()
     expect(items.filter(has_text="China Unicom: 127.3.3.3").first).to_be_visible()
     expect(items.filter(has_text=re.compile(r"China Mobile\s*now [\d.]+/s"))).to_be_visible()

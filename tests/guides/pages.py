@@ -21,7 +21,7 @@ OMITTED = "…"
 VARIABLE = (
     r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d",
     r"(?<=revision )\d+",
-    r"(?<=down for )[^:]+",
+    r"(?<=, for )\d+ \w+$",
     r"(?<=after )[\d.]+ s",
     r"(?<=id: )\d+",
 )
