@@ -207,7 +207,7 @@ LISTED = {
     "a traffic policy": (
         [{"Name": f"{WWW}.", "Type": "A", "TrafficPolicyInstanceId": "t1"}], "get-traffic-policy-instance --id t1", "",
     ),
-    "a host name in an A record": ([records("www", "a.example.org")], "not an address of its type", ""),
+    "a host name in an A record": ([records("www", "a.example.org")], "not an address of the type A", ""),
     "a record set twice": ([records("www", ONE), records("www", TWO)], "is in the export twice", ONE),
     "a new routing policy": ([records("www", ONE, AZAffinity={"Zone": "a"})], "not converted: AZAffinity", ONE),
 }  # fmt: skip
@@ -360,3 +360,19 @@ def test_a_zone_and_its_child():
 def test_an_alias_to_a_delegated_name_is_flattened():
     result = convert(records("sub", "ns.example.org.", Type="NS"), alias("www", "a.sub"))
     assert answers(result) == {"ALIAS a.sub.example.com": 1}
+
+
+@pytest.mark.parametrize(
+    ("type", "value"), [("A", "0.0.0.0"), ("A", "224.0.0.1"), ("AAAA", "::"), ("AAAA", "::ffff:1.2.3.4")]
+)
+def test_a_simple_record_may_have_an_address_that_no_server_can_have(type, value):
+    result = convert(records("www", value, Type=type))
+    assert (result.records(WWW, type), result.differences) == ({value}, {})
+
+
+def test_a_country_that_is_turned_away_does_not_cost_the_others_their_answer():
+    result = convert(
+        records("www", "0.0.0.0", GeoLocation={"CountryCode": "DE"}), records("www", ONE, GeoLocation=DEFAULT)
+    )
+    assert result.answers(WWW) == {frozenset([ONE]): 1.0}
+    assert "0.0.0.0 is left out" in result.differences[WWW][0]

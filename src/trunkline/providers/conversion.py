@@ -8,16 +8,17 @@ from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
+from ipaddress import ip_address
 from typing import Any, NamedTuple
 
 from trunkline.documents.dns_name import normalize_name
-from trunkline.documents.endpoint import normalize_endpoint
+from trunkline.documents.endpoint import is_one_host, normalize_endpoint
 from trunkline.documents.ip_text import read_network
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.reading.read import read_data
 from trunkline.errors import DocumentError, TrunklineError
 from trunkline.lines.catalogue import DEFAULT
-from trunkline.providers.answers import POOL_TYPE_OF, Body, Check, Steering, normalize_server
+from trunkline.providers.answers import POOL_TYPE_OF, Body, Check, Server, Steering, normalize_server
 from trunkline.providers.listing import Listing
 from trunkline.providers.naming import line_code, usable_name
 from trunkline.providers.settings import Ledger, NoEffect, Settings, Unusable
@@ -136,7 +137,7 @@ class Conversion(Listing):
 
         The type ALIAS stands for A and AAAA with flattened host names. Raises ValueError for an invalid endpoint.
         """
-        groups = [replace(group, servers=tuple(map(normalize_server, group.servers))) for group in steering.groups]
+        groups = [replace(group, servers=tuple(self._usable(name, group.servers))) for group in steering.groups]
         steering = replace(steering, groups=tuple(group for group in groups if group.servers))
         if not steering.groups:
             return
@@ -196,6 +197,15 @@ class Conversion(Listing):
                 place = "" if subject == owner.label else f" of {owner.label}"
                 self.differs(subject, f"not converted: {unread}{place}", "if that changes answers, set it by hand")
 
+    def _usable(self, name: str, servers: Iterable[Server]) -> Iterator[Server]:
+        """The normalized servers. Those that only turn clients away, such as 0.0.0.0, are listed and left out."""
+        for server in servers:
+            if _is_placeholder(server.endpoint):
+                difference = f"{server.endpoint} is left out, because no server can have it: its clients get the others"
+                self.differs(name, difference, "to keep them away, give them a pool with 127.0.0.1 or ::1")
+            else:
+                yield normalize_server(server)
+
     @contextmanager
     def _block(self, subject: str, part: str, *, is_name: bool) -> Iterator[None]:
         """Lists the subject if the block fails, and records which objects it has read."""
@@ -229,6 +239,14 @@ class Conversion(Listing):
 def full_name(relative: str, zone: str) -> str:
     """The normalized name for `www` in a zone; `@` is the zone itself."""
     return normalize_name(zone if relative in ("@", "") else f"{relative}.{zone}")
+
+
+def _is_placeholder(endpoint: str) -> bool:
+    """Whether it is an IP address that records can have, but servers cannot."""
+    try:
+        return not is_one_host(str(ip_address(endpoint)))
+    except ValueError:
+        return False
 
 
 def _with_absolute_names(type: str, data: str) -> str:

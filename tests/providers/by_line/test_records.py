@@ -264,3 +264,10 @@ def test_the_files_of_several_zones_of_dnspod_are_recognized_by_their_names():
     assert [result.answers(f"www.{zone}") for zone in addresses] == [always(ONE), always(TWO)]
     with pytest.raises(DocumentError, match="which of the zones"):
         from_responses("dnspod", dnspod_page(f"www|A|{ONE}"), zones=addresses)
+
+
+@pytest.mark.parametrize(("source", "abroad"), [("alidns", "oversea"), ("dnspod", "境外")])
+def test_a_line_that_is_turned_away_does_not_cost_the_others_their_answer(source, abroad):
+    result = from_records(source, f"www|A|{ONE}", f"www|A|0.0.0.0|{abroad}")
+    assert result.answers(WWW) == always(ONE)
+    assert "0.0.0.0 is left out" in listed(result)

@@ -6,10 +6,10 @@ import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
+from ipaddress import IPv4Address, IPv6Address
 
 from trunkline.documents.dns_name import normalize_name
-from trunkline.documents.endpoint import endpoint_type, normalize_endpoint
-from trunkline.providers.answers import RECORD_TYPE_OF
+from trunkline.documents.endpoint import normalize_endpoint
 from trunkline.providers.conversion import BY_HAND, Conversion
 from trunkline.providers.export import refused
 from trunkline.providers.places import CONTINENTS
@@ -271,10 +271,16 @@ def _with_values(member: Member, entry: Settings, type: str) -> Member:
     if not values:
         raise Unusable(f"{entry.label} has no values")
     if type in ("A", "AAAA"):
-        values = [normalize_endpoint(value.strip()) for value in values]
-        if any(RECORD_TYPE_OF[endpoint_type(value)] != type for value in values):
-            raise Unusable(f"{entry.label} has a value that is not an address of its type")
+        values = [_ip_address(value.strip(), type) for value in values]
     return replace(member, values=tuple(dict.fromkeys(values)), ttl=entry.number("TTL", None))
+
+
+def _ip_address(value: str, type: str) -> str:
+    """The normalized value of an A or AAAA record. It may be one that no server can have, such as 0.0.0.0."""
+    try:
+        return str(IPv4Address(value) if type == "A" else IPv6Address(value))
+    except ValueError:
+        raise Unusable(f"{value!r} is not an address of the type {type}") from None
 
 
 def _routed(member: Member, entry: Settings, policy: str, collections: Collections) -> Member:
