@@ -290,3 +290,11 @@ def test_a_frequent_message_is_printed_once_with_all_its_names():
     result = zone("".join(f"n{number}: {proxied}\n" for number in range(20)))
     assert result.messages.count("Cloudflare's proxy") == 1
     assert all(f"n{number}.example.com" in result.messages for number in range(20))
+
+
+@pytest.mark.parametrize("option", ["extension", "split_extension"])
+def test_the_configuration_says_which_folders_are_split_zones(option):
+    files = {f"example.com.domain/{label}.example.com.yaml": f"{label}: {A}" for label in ("api", "www")}
+    configuration = CONFIGURATION.replace("directory: .,", f"directory: ., {option}: .domain,")
+    result = imported("octodns", {"config.yaml": configuration, **files})
+    assert (list(result.config.zones), result.records(WWW, "A")) == (["example.com"], {"192.0.2.1"})

@@ -24,6 +24,7 @@ from trunkline.providers.octodns.zone_files import (
     FILE_NAMES,
     ZoneOptions,
     is_configuration,
+    split_extensions,
     zone_of_file,
     zone_options,
 )
@@ -59,7 +60,8 @@ def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
         raise refused(files[0], "it is the configuration of octoDNS", "name the files of the zones after it")
     named_zones = sorted(conversion.zones)
     zone_files = list(contents)
-    zones = {file: zone_of_file(file, zone_files, named_zones) for file in zone_files}
+    extensions = split_extensions(configuration) if configuration else []
+    zones = {file: zone_of_file(file, zone_files, named_zones, extensions) for file in zone_files}
     conversion.zones.update(zones.values())
     for zone in dict.fromkeys(zones.values()):
         options = ZoneOptions()

@@ -38,11 +38,20 @@ def is_configuration(data: Any) -> bool:
     return all(isinstance(section, dict) and "type" not in section for section in sections)
 
 
-def zone_of_file(file: ExportFile, files: Sequence[ExportFile], named_zones: Sequence[str]) -> str:
+def split_extensions(configuration: dict[str, Any]) -> list[str]:
+    """What the configuration appends to the name of a split zone to name its folder."""
+    providers = [provider for provider in configuration["providers"].values() if isinstance(provider, dict)]
+    extensions = [provider.get(key) for provider in providers for key in ("split_extension", "extension")]
+    return [extension for extension in extensions if extension and isinstance(extension, str)]
+
+
+def zone_of_file(
+    file: ExportFile, files: Sequence[ExportFile], named_zones: Sequence[str], extensions: Sequence[str]
+) -> str:
     """The zone of one of the zone files. `named_zones` are those of --zone.
 
-    A split zone is a folder with a file for each name. The folder is called `example.com.`, or has a file
-    `$example.com.yaml`.
+    A split zone is a folder with a file for each name. The folder is called `example.com.`, or has one of the
+    `extensions` in place of the final dot, or has a file `$example.com.yaml`.
     """
     path = Path(file.name).absolute()
     folder = path.parent.name
@@ -50,6 +59,9 @@ def zone_of_file(file: ExportFile, files: Sequence[ExportFile], named_zones: Seq
     if len(named_zones) == 1 and (len(files) == 1 or is_split or "." not in path.stem):
         return named_zones[0]
     written = folder if folder.endswith(".") and folder != ".." else path.stem
+    for extension in extensions:
+        if folder.endswith(extension) and "." in folder.removesuffix(extension):
+            written = folder.removesuffix(extension)
     for other in files:
         if "$" in other.name and (other_path := Path(other.name).absolute()).parent == path.parent:
             written = other_path.stem.removeprefix("$") if other_path.stem.startswith("$") else written
