@@ -298,3 +298,9 @@ def test_the_configuration_says_which_folders_are_split_zones(option):
     configuration = CONFIGURATION.replace("directory: .,", f"directory: ., {option}: .domain,")
     result = imported("octodns", {"config.yaml": configuration, **files})
     assert (list(result.config.zones), result.records(WWW, "A")) == (["example.com"], {"192.0.2.1"})
+
+
+@pytest.mark.parametrize("key", ["ResourceRecordSets", "DomainRecords", "RecordList"])
+def test_the_export_of_another_source_is_refused(key):
+    with pytest.raises(DocumentError, match="name that provider in place of octodns"):
+        imported("octodns", {"records.json": f'{{"{key}": [{{"Name": "www"}}]}}'}, ["example.com"])

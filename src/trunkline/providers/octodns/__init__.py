@@ -33,6 +33,9 @@ from trunkline.providers.settings import ANY_VALUE, Settings, Unusable
 CLOUDFLARE_AUTO_TTL = 300
 """Seconds; the TTL that Cloudflare calls automatic."""
 
+RESPONSE_KEYS = frozenset(["ResourceRecordSets", "DomainRecords", "RecordList"])
+"""Keys in the exports of other sources. JSON is valid YAML, so these would pass for zones without a usable record."""
+
 NO_EFFECT = {
     "lenient": ANY_VALUE,
     "comment": ANY_VALUE,
@@ -52,6 +55,10 @@ def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
             conversion.note(place, note)
         if is_configuration(parsed.data):
             configuration = parsed.data
+        elif isinstance(parsed.data, dict) and not RESPONSE_KEYS.isdisjoint(parsed.data):
+            raise refused(
+                file, "not an octoDNS zone, but a provider's response", "name that provider in place of octodns"
+            )
         elif isinstance(parsed.data, dict | None):
             contents[file] = parsed.data or {}
         else:
