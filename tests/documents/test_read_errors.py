@@ -190,3 +190,10 @@ def test_fields_have_locations() -> None:
     (written,) = read_texts([("gtm.yaml", "pools:\n- name: a\n  addresses:\n  - b\n  - address: c\n    weight: 2\n")])
     paths = [(), ("name",), ("addresses", 0), ("addresses", 1, "weight"), ("addresses", 9), ("nowhere",)]
     assert [written.locate(path) for path in paths] == [f"gtm.yaml:{line}" for line in (2, 2, 4, 6, 3, 2)]
+
+
+def test_a_custom_line_may_be_in_several_files_if_it_is_equal():
+    office = "lines: [{name: office, networks: [192.0.2.0/24]}]"
+    assert len(read_texts([("a.yaml", office), ("b.yaml", office)])) == 1
+    with pytest.raises(DocumentError, match="a second line named office"):
+        read_texts([("a.yaml", office), ("b.yaml", office.replace("/24", "/25"))])

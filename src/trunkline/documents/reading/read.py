@@ -13,6 +13,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.document import Document, Part, parts_in
 from trunkline.documents.field_problem import problems_of
 from trunkline.documents.kinds import SECTIONS
+from trunkline.documents.line import CustomLine
 from trunkline.documents.reading.json_errors import ascii_punctuation, json_mistake
 from trunkline.documents.reading.json_text import read_json
 from trunkline.documents.reading.known_domains import domain_in_data
@@ -110,6 +111,8 @@ def read_data(data: Any, source: str = "body") -> tuple[ParsedDocument, ...]:
 def read_raw(raw_documents: Iterable[RawDocument], problems: Sequence[Problem] = ()) -> tuple[ParsedDocument, ...]:
     """Validates each document. Two documents of the same kind and name are an error.
 
+    Equal custom lines count as one, because the files of several imported zones can have the same line.
+
     `problems` are the problems of the source texts, which are reported first. If `raw_documents` is a generator, it may
     append to `problems` while it runs.
     """
@@ -123,7 +126,8 @@ def read_raw(raw_documents: Iterable[RawDocument], problems: Sequence[Problem] =
             continue
         document = parsed.document
         first = by_key.setdefault((document.kind, document.key), parsed)
-        if first is not parsed:
+        is_shared_line = isinstance(document, CustomLine) and document == first.document
+        if first is not parsed and not is_shared_line:
             document_problems.append(duplicate(document, raw.locate(()), first))
     if problems or document_problems:
         raise DocumentError([*problems, *document_problems])
