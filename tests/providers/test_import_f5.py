@@ -289,3 +289,11 @@ def test_an_object_that_cannot_be_converted_stops_no_other(text, subject):
     result = import_f5(STANDBY, text)
     assert list(result.differences) == [subject]
     assert result.answers(WWW) == only(EAST)
+
+
+@pytest.mark.parametrize(
+    ("other", "is_listed"), [(WWW, False), ("a.b.shop.example.com", True), ("*.b.shop.example.com", True)]
+)
+def test_a_wildcard_is_listed_if_another_wide_ip_hides_names_from_it(other, is_listed):
+    result = import_f5(SERVERS, pool("p", "east"), wide_ip("p", name="*.shop.example.com"), wide_ip("p", name=other))
+    assert list(result.differences) == (["*.shop.example.com"] if is_listed else [])

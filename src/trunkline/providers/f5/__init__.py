@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 
-from trunkline.documents.dns_name import normalize_name
+from trunkline.documents.dns_name import normalize_name, with_parents
 from trunkline.providers.conversion import Conversion
 from trunkline.providers.export import ExportFile, Provider, refused
 from trunkline.providers.f5.global_settings import read_global_settings
@@ -48,12 +48,14 @@ def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
     global_settings = read_global_settings(objects)
     servers = Servers(objects, global_settings)
     topology = Topology(objects, global_settings)
-    for (name, _), entry in _names(objects).items():
+    names = _names(objects)
+    for (name, _), entry in names.items():
         with conversion.reading(name, f"its wide IP for {entry.type.upper()}" if entry.type else ""):
             conversion.saw(name, entry.type.upper())
             for shared in objects.all("global-settings"):
                 shared.settings.use()
             WideIpReader(servers, topology, entry, name).add()
+    _list_wildcards({name for name, _ in names}, conversion)
     list_applications(objects)
     list_other_modules(stanzas, conversion)
     read_leftovers(servers, topology)
@@ -85,6 +87,15 @@ def _names(objects: Objects) -> dict[tuple[str, str], Entry]:
                 text = f"the wide IP {entry.name} has this name too: only the first is converted"
                 objects.conversion.differs(name, text, "remove one of them")
     return names
+
+
+def _list_wildcards(names: Collection[str], conversion: Conversion) -> None:
+    """Lists each wildcard that other names interrupt. On BIG-IP it matches all that has no wide IP of its own."""
+    for name in sorted(names):
+        for parent in with_parents(name.removeprefix("*."))[1:]:
+            if f"*.{parent}" in names:
+                text = "no longer matches names above or below other wide IPs, or the types that these lack"
+                conversion.differs(f"*.{parent}", text, "add those that clients use")
 
 
 def _dns_name(spelling: str) -> str:
