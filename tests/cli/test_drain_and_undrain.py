@@ -9,7 +9,7 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from tests.cli.conftest import Run
-from tests.support.given import domain, override
+from tests.support.given import address, domain, override
 from tests.support.waiting import eventually
 from trunkline.cli.options import read_later_time
 from trunkline.client import Client
@@ -33,6 +33,13 @@ def command_after(words: str, output: str) -> list[str]:
 
 @pytest.mark.usefixtures("tutorial")
 class TestWithNode:
+    def test_an_ip_address_stands_for_all_addresses_of_that_server(self, run: Run, gtm: Client) -> None:
+        gtm.apply([address("second-service", "127.3.3.3")])
+        run("drain", "127.3.3.3", "--reason", "disks")
+        assert sorted(names_of(gtm, "override")) == ["second-service", "server-unicom"]
+        run("undrain", "127.3.3.3")
+        assert names_of(gtm, "override") == []
+
     def test_a_dry_run_names_the_servers_and_the_names_left_without_one(self, run: Run, gtm: Client) -> None:
         revision = gtm.apply([domain(f"{name}.example.com", ["Unicom"]) for name in "ab"]).revision
         output = run("drain", "server-unicom", "--dry-run").stdout

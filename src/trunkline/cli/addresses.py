@@ -13,7 +13,7 @@ from trunkline.cli.kinds import full_key, names_of
 from trunkline.cli.node_client import NodeClient
 from trunkline.cli.options import DURATION_EXAMPLES, read_duration
 from trunkline.client import Client
-from trunkline.errors import NotFound
+from trunkline.errors import DocumentError, NotFound
 from trunkline.reasons.shell import shell_arguments, shell_word
 
 if TYPE_CHECKING:
@@ -92,13 +92,25 @@ def chosen_addresses(client: Client, names: Iterable[str] | None, pools: Iterabl
 
     Raises NotFound for an unknown pool, or a usage error if the result would be empty.
     """
-    addresses = [full_key(client, "address", name) for name in names or ()]
+    addresses = [address for name in names or () for address in _addresses_for(client, name)]
     for pool in pools or ():
         members = client.get("pool", pool).body.get("addresses", ())
         addresses += [member["address"] for member in members]
     if not addresses:
         raise typer.BadParameter("name an address, or a pool with addresses: --pool NAME")
     return list(dict.fromkeys(addresses))
+
+
+def _addresses_for(client: Client, text: str) -> list[str]:
+    """The address with this name, or else all with this endpoint. A server can have one for each zone or service."""
+    try:
+        return [full_key(client, "address", text)]
+    except DocumentError:  # several addresses have this endpoint
+        from trunkline.documents.endpoint import normalize_endpoint  # slow to import
+        from trunkline.results.status import AddressStatus
+
+        endpoint = normalize_endpoint(text)
+        return [row.name for row in client.statuses(AddressStatus) if row.endpoint == endpoint]
 
 
 def require_address(client: Client, name: str) -> None:
