@@ -162,3 +162,11 @@ def test_a_node_equals_itself_with_every_kind_of_answer(node):
     result = result_of(done)
     assert (result["differences"], result["ttl_differences"], result["trouble"]) == ([], [], {})
     assert result["equal"] > 300
+
+
+def test_a_comparison_with_the_node_itself_says_so(node):
+    options = "--line", "default", "--draws", "1"
+    itself = node.run("compare", "example.com", "--with", f"127.0.0.1:{node.dns}", "--rate", "1000", *options)
+    assert "has this node's SOA record" in itself.stdout
+    own_soa = {("example.com.", "SOA"): ["SOA ns.example.org. root.example.org. 1 7200 900 1209600 300"]}
+    assert "SOA" not in compare(node, provider(SAME | own_soa), *options).stdout

@@ -78,7 +78,7 @@ def compare(
 
     Ends with exit code 11 if any differ, or else with 13 if the other server left queries unanswered.
 
-    For example: trunkline compare example.com --with ns1.example.net --export records.json
+    For example: trunkline compare example.com --with ns1.provider.example --export records.json
     """
     try:
         zone = normalize_name(zone)

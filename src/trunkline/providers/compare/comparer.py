@@ -65,8 +65,10 @@ class Comparer:
         """Compares all names. Raises OtherServerFailed if the other server answers nothing, or stops answering."""
         # Load balancers that get only single names delegated have no SOA record.
         with_address = [Question(name.name, "A") for name in self._plan.names if "A" in name.types]
-        first_questions = [Question(self._options.zone, "SOA"), *with_address[:1]]
-        self._other.require_answer(first_questions, next(iter(self._clients.values())))
+        soa = Question(self._options.zone, "SOA")
+        line, client = next(iter(self._clients.items()))
+        first_answer = self._other.require_answer([soa, *with_address[:1]], client)
+        same_soa = first_answer.records == self._node.expected(soa, {line: client})[line].shares.keys()
         with ThreadPoolExecutor(PARALLEL_NAMES) as pool:
             try:
                 futures = [pool.submit(self._compare_name, name) for name in self._plan.names]
@@ -76,7 +78,7 @@ class Comparer:
             finally:  # after an error or Ctrl-C, the threads must not finish their names first
                 self._pace.cancel()
                 pool.shutdown(cancel_futures=True)
-        return self._comparison([future.result() for future in futures])
+        return self._comparison([future.result() for future in futures], same_soa=same_soa)
 
     def _planned_clients(self) -> Iterator[tuple[str, str]]:
         for line in self._plan.lines:
@@ -189,7 +191,7 @@ class Comparer:
             our_shares={record.shown: round(share, 4) for record, share in expected.weighted.items()},
         )
 
-    def _comparison(self, tallies: Sequence[Tally]) -> Comparison:
+    def _comparison(self, tallies: Sequence[Tally], *, same_soa: bool) -> Comparison:
         planned_lines = () if self._options.lines else self._plan.lines
         subnets = _use_of_subnets(self._other.scopes)
         return Comparison(
@@ -208,6 +210,7 @@ class Comparer:
             with_export=self._options.exported is not None,
             queries=self._other.queries,
             trouble=dict(self._other.trouble.most_common()),
+            same_soa=same_soa,
         )
 
 

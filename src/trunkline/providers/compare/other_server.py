@@ -112,17 +112,17 @@ class OtherServer:
         self._failures_in_a_row: Counter[str] = Counter()
         self._answered: tuple[Question, str] | None = None
 
-    def require_answer(self, questions: Sequence[Question], client: str) -> None:
-        """Raises OtherServerFailed unless the server answers one of these questions."""
+    def require_answer(self, questions: Sequence[Question], client: str) -> OtherAnswer:
+        """The answer to the first of these questions that gets one. Raises OtherServerFailed if none does."""
         cause = ""
         for question in questions:
             try:
-                self._ask_patiently(question, client)
+                answer = self._ask_patiently(question, client)
             except Trouble as trouble:
                 cause = str(trouble)
             else:
                 self._answered = question, client
-                return
+                return answer
         raise OtherServerFailed(self._failure(cause))
 
     def ask(self, question: Question, client: str) -> OtherAnswer:

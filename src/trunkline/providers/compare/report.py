@@ -75,6 +75,8 @@ def ttls(comparison: Comparison, server: str) -> Iterator[str]:
 
 def limits(comparison: Comparison, server: str) -> Iterator[str]:
     """How certain the result is, and what it does not cover."""
+    if comparison.same_soa:
+        yield f"{server} has this node's SOA record: if it is one of your nodes, give --with a server of the provider"
     if not comparison.by_client and comparison.subnets == "scope_0":
         yield f"{server} ignores client subnets, or has no lines in this zone: all its answers have the scope 0"
     elif not comparison.by_client:

@@ -71,6 +71,7 @@ class Comparison:
     `with_export`            whether the names of an export were compared too
     `queries`                the number of queries to the other server
     `trouble`                how many of them got no usable response, by cause
+    `same_soa`               whether the other server has this node's SOA record, so that it may be a copy of it
     """
 
     names: int
@@ -88,3 +89,4 @@ class Comparison:
     with_export: bool
     queries: int
     trouble: Mapping[str, int]
+    same_soa: bool = False
