@@ -81,3 +81,10 @@ def test_persistence_of_f5_makes_draws_by_weight_sticky(tmp_path, settings, pool
     assert result.exit_code == 0, result.output
     assert result.stdout.count("sticky: true") == sticky_count
     assert [message for message in messages if message not in " ".join(result.stderr.split())] == []
+
+
+@pytest.mark.parametrize(
+    ("name_server", "exit_code"), [("NS1.example.net.", 0), ("192.0.2.53", 2), ("ns1.example.net,ns2.example.net", 2)]
+)
+def test_a_name_server_must_be_one_host_name(name_server, exit_code):
+    assert run("octodns", "example.com.yaml", "--nameserver", name_server).exit_code == exit_code

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import sys
 from collections.abc import Iterable, Sequence
+from contextlib import suppress
 from enum import StrEnum
 from pathlib import Path
 from typing import Annotated
@@ -15,6 +16,7 @@ from trunkline.cli.errors import TEST_FAILED, escape, exit_codes
 from trunkline.cli.export import sections_to_yaml
 from trunkline.cli.limited_file import name_of, read_limited
 from trunkline.documents.dns_name import normalize_name
+from trunkline.documents.endpoint import endpoint_type, normalize_endpoint
 from trunkline.providers import providers
 from trunkline.providers.answers import Check
 from trunkline.providers.conversion import Conversion
@@ -55,8 +57,8 @@ def import_export(
     For example: trunkline import alidns records.json > gtm.yaml
     """
     with exit_codes():
-        zones = _domain_names(zone, "--zone")
-        name_servers = _domain_names(nameserver, "--nameserver")
+        zones = _zones(zone)
+        name_servers = [_name_server(text) for text in nameserver or ()]
         check = default_check(monitor)
         conversion = read_export(source.value, export_files(files), zones, check)
         result = result_of(conversion, name_servers)
@@ -106,8 +108,18 @@ def default_check(option: str) -> Check | None:
         raise typer.BadParameter(str(error), param_hint="--monitor") from None
 
 
-def _domain_names(texts: Sequence[str] | None, option: str) -> list[str]:
+def _zones(texts: Sequence[str] | None) -> list[str]:
     try:
         return [normalize_name(text) for text in texts or ()]
     except ValueError as error:
-        raise typer.BadParameter(str(error), param_hint=option) from None
+        raise typer.BadParameter(str(error), param_hint="--zone") from None
+
+
+def _name_server(text: str) -> str:
+    """The normalized host name. An IP address or a list would make a valid NS record that leads nowhere."""
+    with suppress(ValueError):
+        host = normalize_endpoint(text)
+        if endpoint_type(host) == "domain":
+            return host
+    message = f"{text!r} is not a host name such as ns1.example.net; repeat the option for each name server"
+    raise typer.BadParameter(message, param_hint="--nameserver")
