@@ -212,9 +212,9 @@ def test_the_answer_when_the_first_choice_is_down_is_that_of_bigip(case):
     assert result.differences == {}
 
 
-def test_a_pool_with_only_a_fallback_ip_is_a_record_with_its_ttl():
+def test_a_pool_with_only_a_fallback_ip_is_a_fixed_answer_with_its_ttl():
     result = import_f5(f"gtm pool a p {{ fallback-ip {EAST} fallback-mode fallback-ip ttl 300 }}\n", wide_ip("p"))
-    assert result.records(WWW, "A") == {EAST}
+    assert result.answers(WWW) == only(EAST)
     assert "ttl: 300" in result.yaml
     assert result.differences == {}
 
