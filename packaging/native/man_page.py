@@ -14,7 +14,8 @@ from docutils.core import publish_string
 
 from trunkline import __main__
 from trunkline.cli.errors import EXIT_CODES
-from trunkline.cli.session import SHARED_OPTIONS
+from trunkline.cli.help_text import meaning_of, own_parameters, title_of
+from trunkline.cli.session import shared_options
 
 START = """
 =========
@@ -51,7 +52,7 @@ def page() -> Iterator[str]:
     yield START.format(version=version("trunkline"))
     root = typer.main.get_command(__main__.command_line())
     yield "OPTIONS OF MOST COMMANDS\n========================\n"
-    yield from _entries(parameter for parameter in root.commands["show"].params if _is_shared(parameter))  # type: ignore[attr-defined]
+    yield from _entries(shared_options())
     yield "COMMANDS\n========\n"
     yield from _commands("trunkline", root)
     yield "FILES\n=====\n"
@@ -69,25 +70,16 @@ def _commands(name: str, group: Any) -> Iterator[str]:
             yield from _commands(title, command)
             continue
         yield f"{title}\n{'-' * len(title)}\n\n{_text(command.help)}\n"
-        yield from _entries(parameter for parameter in command.params if not _is_shared(parameter))
+        yield from _entries(own_parameters(command))
 
 
 def _entries(parameters: Any) -> Iterator[str]:
     for parameter in parameters:
-        names = (
-            [*parameter.opts, *parameter.secondary_opts]
-            if parameter.param_type_name == "option"
-            else [parameter.metavar or parameter.name.upper()]
-        )
-        yield _entry(", ".join(f"``{name}``" for name in names), _text(getattr(parameter, "help", "")))
+        yield _entry(f"``{title_of(parameter)}``", _text(meaning_of(parameter)))
 
 
 def _entry(term: str, text: str) -> str:
     return f"{term}\n    {text or '(no description)'}\n"
-
-
-def _is_shared(option: Any) -> bool:
-    return getattr(option, "rich_help_panel", None) == SHARED_OPTIONS
 
 
 def _text(help_text: str | None) -> str:

@@ -40,9 +40,7 @@ def press_tab(typed: str, state: Path) -> tuple[str, set[str]]:
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("tutorial")
-@pytest.mark.parametrize(
-    "typed", ["status", "show addresses", "explain gtm.example.com --from 192.0.2.1", "log health"]
-)
+@pytest.mark.parametrize("typed", ["status", "show addresses", "explain gtm.example.com --from 192.0.2.1", "log"])
 def test_an_everyday_command_loads_no_slow_module(node: NodeProcess, typed: str) -> None:
     output, modules = run_python(LIST_MODULES, *typed.split(), TRUNKLINE_STATE=str(node.state))
     assert output

@@ -50,6 +50,7 @@ TYPED = [
     "rollback 1 --dry-run",
     "undo LAST --dry-run",
     "show pools --contains mobile",
+    "log events",
     "log alerts",
     "log notifications",
     "log answers --since 1h",

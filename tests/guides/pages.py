@@ -19,7 +19,8 @@ OMITTED = "…"
 """In shown output: any text, or as a whole line any number of lines."""
 
 VARIABLE = (
-    r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d",
+    r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d( UTC([+-][\d:]+)?)?",
+    r"\(UTC[^)]*\) *",
     r"(?<=revision )\d+",
     r"(?<=, for )\d+ \w+$",
     r"(?<=after )[\d.]+ s",

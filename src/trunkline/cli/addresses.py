@@ -9,9 +9,11 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from trunkline.cli.kinds import full_key, names_of
+from trunkline.cli.errors import print_error
+from trunkline.cli.kinds import LIKE_ENDPOINT, full_key, names_of
 from trunkline.cli.node_client import NodeClient
 from trunkline.cli.options import DURATION_EXAMPLES, read_duration
+from trunkline.cli.output import first_names
 from trunkline.client import Client
 from trunkline.errors import DocumentError, NotFound
 from trunkline.reasons.shell import shell_arguments, shell_word
@@ -22,10 +24,17 @@ if TYPE_CHECKING:
     from trunkline.results.status import AddressStatus
 
 
+MAX_NAMED = 10
+"""The most addresses that a notice names."""
+
 Address = Annotated[str, typer.Argument(help="Name of the address.", autocompletion=names_of("address"))]
 Addresses = Annotated[
     list[str] | None,
-    typer.Argument(metavar="ADDRESS…", help="Names of the addresses.", autocompletion=names_of("address")),
+    typer.Argument(
+        metavar="ADDRESS…",
+        help="Names of the addresses. An IP address means all addresses that have it.",
+        autocompletion=names_of("address"),
+    ),
 ]
 Pools = Annotated[
     list[str] | None,
@@ -92,7 +101,7 @@ def chosen_addresses(client: Client, names: Iterable[str] | None, pools: Iterabl
 
     Raises NotFound for an unknown pool, or a usage error if the result would be empty.
     """
-    addresses = [address for name in names or () for address in _addresses_for(client, name)]
+    addresses = [name for text in names or () for name in _names_meant_by(client, text)]
     for pool in pools or ():
         members = client.get("pool", pool).body.get("addresses", ())
         addresses += [member["address"] for member in members]
@@ -101,16 +110,28 @@ def chosen_addresses(client: Client, names: Iterable[str] | None, pools: Iterabl
     return list(dict.fromkeys(addresses))
 
 
-def _addresses_for(client: Client, text: str) -> list[str]:
-    """The address with this name, or else all with this endpoint. A server can have one for each zone or service."""
+def _names_meant_by(client: Client, text: str) -> Sequence[str]:
+    """The name of the address with this name, or else the names of all addresses with this endpoint."""
     try:
-        return [full_key(client, "address", text)]
-    except DocumentError:  # several addresses have this endpoint
-        from trunkline.documents.endpoint import normalize_endpoint  # slow to import
-        from trunkline.results.status import AddressStatus
+        name = full_key(client, "address", text)
+    except DocumentError as error:
+        reason = error.problems[0].reason
+        if reason.code != "ambiguous":
+            raise
+        names: Sequence[str] = dict(reason.parameters)["names"]
+        listed = first_names(names, MAX_NAMED)
+        print_error(f"{text} is the endpoint of {len(names)} addresses, and means all of them: {listed}")
+        return names
+    if name == text and LIKE_ENDPOINT.search(text):
+        _warn_of_same_endpoint(client, name)
+    return [name]
 
-        endpoint = normalize_endpoint(text)
-        return [row.name for row in client.statuses(AddressStatus) if row.endpoint == endpoint]
+
+def _warn_of_same_endpoint(client: Client, name: str) -> None:
+    """Warns if the name of an address is the endpoint of other addresses, which the user may mean too."""
+    bodies = client.list("address", contains=name).body
+    if others := [body["name"] for body in bodies if body["endpoint"] == name and body["name"] != name]:
+        print_error(f"warning: {name} means only the address of that name, not {first_names(others, MAX_NAMED)}")
 
 
 def require_address(client: Client, name: str) -> None:

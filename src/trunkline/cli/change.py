@@ -18,6 +18,7 @@ from trunkline.cli.addresses import (
     put_overrides,
 )
 from trunkline.cli.changes import effect_of, print_change, print_plan
+from trunkline.cli.errors import print_error
 from trunkline.cli.kinds import (
     CAN_BE_DISABLED,
     enable_arguments,
@@ -27,6 +28,7 @@ from trunkline.cli.kinds import (
     name_after_kind,
     read_kind,
 )
+from trunkline.cli.last_change import suggest_undo
 from trunkline.cli.node_client import NodeClient
 from trunkline.cli.options import AllNodes, DryRun, IfRevision, Reason
 from trunkline.cli.output import Output, document_title, state_text
@@ -203,7 +205,7 @@ def rollback(
 
 def undo(
     session: Session,
-    revision: Annotated[int, typer.Argument(min=1, help="A revision in `trunkline history`.")],
+    revision: Annotated[int | None, typer.Argument(min=1, help="A revision in `trunkline history`.")] = None,
     dry_run: DryRun = False,
     if_revision: IfRevision = None,
     reason: Reason = "",
@@ -211,8 +213,14 @@ def undo(
 ) -> None:
     """Undo the changes of one revision. Later changes stay; if they conflict with this, nothing is changed.
 
+    Without a revision, it only shows the last change and the command that undoes it, and exits with code 2.
+
     For example: trunkline undo 41 --dry-run
     """
+    if revision is None:
+        suggest_undo(session)
+        print_error("nothing was undone: give the revision")
+        raise typer.Exit(2)  # wrong usage
     if dry_run:
         print_plan(session, session.client.plan_undo(revision))
     else:

@@ -18,7 +18,7 @@ from trunkline.errors import Problem
 
 if TYPE_CHECKING:
     from trunkline.results.answers import AnswerChange
-    from trunkline.results.documents import ApplyResult, DocumentChange, Plan
+    from trunkline.results.documents import ApplyResult, DocumentChange, HistoryEntry, Plan, RecordedChange
     from trunkline.results.nodes import Member
 
 SIGNS = {"created": "+", "changed": "~", "deleted": "-"}
@@ -157,6 +157,19 @@ def _document_changes(changes: Iterable[DocumentChange]) -> Iterator[Text]:
         yield from (Text(f"    {line}") for line in fields[:MAX_FIELDS])
         yield from (Text(f"  {line}", "dim") for line in more(len(fields) - MAX_FIELDS))
     yield from more(len(changed) - MAX_ROWS)
+
+
+def changed_objects(write: HistoryEntry) -> str:
+    """What a write of the history did, in one line: "changed pool Mobile, deleted address old and 3 more"."""
+    titles = [f"{action_of(change)} {document_title(change.kind, change.key)}" for change in write.changes]
+    return ", ".join(titles) + (f" and {write.left_out:,} more" if write.left_out else "")
+
+
+def action_of(change: RecordedChange) -> str:
+    """One of "created", "changed" and "deleted"."""
+    if change.before is None:
+        return "created"
+    return "deleted" if change.after is None else "changed"
 
 
 def _summary(changes: Sequence[DocumentChange]) -> str:

@@ -28,7 +28,7 @@ COMMANDS: Groups = {
         "simulate": Entry("Show which answers would change if addresses failed", "trunkline.cli.explain:simulate"),
         "references": Entry("Show which objects depend on an object", "trunkline.cli.explain:references"),
         "history": Entry("Show who changed what, when and why", "trunkline.cli.log:history"),
-        "log": Entry("Show changes of answers and health, and alerts", "trunkline.cli.log:commands"),
+        "log": Entry("Show what happened: changes, health, answers and alerts", "trunkline.cli.log:commands"),
         "lines": Entry("Show and change which networks are on which line", "trunkline.cli.line_table:commands"),
         "summary": Entry("Show the numbers of objects and health checks", "trunkline.cli.status:summary"),
     },

@@ -38,7 +38,11 @@ Name = Annotated[str, typer.Argument(help="Domain name.", autocompletion=names_o
 Type = Annotated[str, typer.Option("--type", help="Record type.")]
 Addresses = Annotated[
     list[str] | None,
-    typer.Option("--address", help="This address; can be repeated.", autocompletion=names_of("address")),
+    typer.Option(
+        "--address",
+        help="This address, or all that have this IP address; can be repeated.",
+        autocompletion=names_of("address"),
+    ),
 ]
 Pools = Annotated[
     list[str] | None, typer.Option("--pool", help="All addresses of this pool.", autocompletion=names_of("pool"))

@@ -37,7 +37,7 @@ _SPELLINGS = {
 }
 """The kind for each word that users may type, such as `pool`, `pools` or `domain`."""
 
-_LIKE_ENDPOINT = re.compile("[.:]")
+LIKE_ENDPOINT = re.compile("[.:]")
 """Matches text that may be an endpoint, and not the name of an address. Every endpoint contains a dot or a colon."""
 
 _ANY_THAT_CAN_BE_DISABLED = "access_domain, pool or address"
@@ -77,7 +77,7 @@ def full_key(client: Client, kind: str, key: str) -> str:
     Domain names are normalized, and an access domain gets its type: `WWW.example.com` becomes `www.example.com/A`.
     The endpoint of an address becomes the name of that address.
     """
-    if kind == "address" and _LIKE_ENDPOINT.search(key):
+    if kind == "address" and LIKE_ENDPOINT.search(key):
         return next(_existing_keys(client, kind, key), key)
     if kind == "zone":
         return _normalized(key)

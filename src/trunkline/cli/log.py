@@ -2,17 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Annotated, TypeVar
 
 import typer
 from rich.text import Text
 
 from trunkline.cli import output
-from trunkline.cli.changes import SIGNS, ListAll, groups_of
+from trunkline.cli.changes import SIGNS, ListAll, action_of, groups_of
+from trunkline.cli.events import events, logged_answers
 from trunkline.cli.kinds import full_key, kinds_only, name_after_kind, read_kind
 from trunkline.cli.operations import sent_text
-from trunkline.cli.options import Since, Until, read_period
+from trunkline.cli.options import Contains, Limit, Since, Until, read_period
 from trunkline.cli.session import Command, Session, create_group
 from trunkline.client import Client
 from trunkline.client.answer_groups import AnswerGroup, group_answers
@@ -23,15 +24,7 @@ from trunkline.results.logs import LoggedAlert, LoggedDelivery, LoggedStatus, Lo
 
 Entry = TypeVar("Entry")
 
-Contains = Annotated[str | None, typer.Option("--contains", help="Only with this text, in upper or lower case.")]
 Key = Annotated[str | None, typer.Option("--key", help="Only about the object with this name.")]
-Limit = Annotated[int, typer.Option("--limit", "-n", min=1, max=1000, help="Number of entries.")]
-
-PAGE = 1000
-"""The number of log entries that one request fetches."""
-
-MAX_ENTRIES = 10_000
-"""The most log entries that are read in order to group access domains whose answers changed alike."""
 
 MAX_CHANGES = 3
 """The most changes that are printed for one write. `history KIND KEY` prints all changes of a document."""
@@ -78,18 +71,18 @@ def key_in_history(client: Client, kind: str, key: str) -> str:
 
 
 def _render_writes(writes: Iterable[HistoryEntry], *, with_values: bool) -> output.Output:
-    rows = output.table("revision", "time", "by", "changes", "reason")
+    rows = output.table("revision", output.time_column("time"), "by", "changes", "reason")
     for write in writes:
         texts = [_change(change, with_values=with_values) for change in write.changes]
         texts += output.more(write.left_out)
-        rows.add_row(str(write.revision), output.format_time(write.at), write.by, Text("\n").join(texts), write.why)
+        rows.add_row(str(write.revision), output.time_cell(write.at), write.by, Text("\n").join(texts), write.why)
     yield rows
 
 
 def _change(change: RecordedChange, *, with_values: bool) -> Text:
     from trunkline.documents.differences import body_changes, change_text  # slow to import
 
-    action = _action_of(change)
+    action = action_of(change)
     text = Text(f"{SIGNS[action]} {output.document_title(change.kind, change.key)}", output.STYLES[action])
     if action != "changed":
         return text
@@ -99,12 +92,6 @@ def _change(change: RecordedChange, *, with_values: bool) -> Text:
     else:
         text.append(f"\n  {_fields(change.before or {}, change.after or {})}", "dim")
     return text
-
-
-def _action_of(change: RecordedChange) -> str:
-    if change.before is None:
-        return "created"
-    return "deleted" if change.after is None else "changed"
 
 
 def _fields(before: Mapping[str, object], after: Mapping[str, object]) -> str:
@@ -138,26 +125,15 @@ def answers(
         entries = client.log(LoggedSwitch, limit=limit, **filters)
         session.print(entries, _render_answers(groups_of(entries, list_all=True)))
     else:
-        groups = group_answers(_entries(client, filters), limit).groups
+        groups = group_answers(logged_answers(client, filters), limit).groups
         session.print(groups, _render_answers(groups))
 
 
-def _entries(client: Client, filters: Mapping[str, str | float | None]) -> Iterator[LoggedSwitch]:
-    """The entries of the log, newest first. Reads the next page only when it is needed."""
-    before = None
-    for _ in range(MAX_ENTRIES // PAGE):
-        page = client.log(LoggedSwitch, limit=PAGE, before=before, **filters)
-        yield from page
-        if len(page) < PAGE:
-            return
-        before = page[-1].number
-
-
 def _render_answers(groups: Iterable[AnswerGroup[LoggedSwitch]]) -> output.Output:
-    rows = output.table("time", "access domain", "line", "before", "after", "reason")
+    rows = output.table(output.time_column("time"), "access domain", "line", "before", "after", "reason")
     for group in groups:
         switch = group.row
-        time = output.format_time(switch.at)
+        time = output.time_cell(switch.at)
         domains = output.first_names(group.access_domains)
         rows.add_row(time, domains, switch.line, _answer(switch.before), _answer(switch.after), switch.because)
     yield rows
@@ -188,39 +164,40 @@ def log_command(
 
 
 def _alerts(entries: Iterable[LoggedAlert]) -> output.Output:
-    rows = output.table("number", "time", "event", "severity", "title", "contact groups")
+    rows = output.table("number", output.time_column("time"), "event", "severity", "title", "contact groups")
     for alert in entries:
         groups = f"not sent: {alert.not_sent}" if alert.not_sent else ", ".join(alert.groups)
-        rows.add_row(str(alert.number), output.format_time(alert.at), alert.event, alert.severity, alert.title, groups)
+        rows.add_row(str(alert.number), output.time_cell(alert.at), alert.event, alert.severity, alert.title, groups)
     yield rows
 
 
 def _notifications(entries: Iterable[LoggedDelivery]) -> output.Output:
-    rows = output.table("alert", "time", "group", "channel", "sent", "attempts", "detail")
+    rows = output.table("alert", output.time_column("time"), "group", "channel", "sent", "attempts", "detail")
     for entry in entries:
-        time = output.format_time(entry.at)
+        time = output.time_cell(entry.at)
         sent = sent_text(entry.ok)
         rows.add_row(str(entry.alert), time, entry.group, entry.channel, sent, str(entry.tries), entry.detail)
     yield rows
 
 
 def _health(entries: Iterable[LoggedStatus]) -> output.Output:
-    rows = output.table("time", "object", "state", "health", "reason")
+    rows = output.table(output.time_column("time"), "object", "state", "health", "reason")
     for entry in entries:
         title = output.document_title(entry.kind, entry.key)
         state = output.availability_text(enabled=entry.enabled, available=entry.available)
-        rows.add_row(output.format_time(entry.at), title, state, output.health_text(entry.health), entry.because)
+        rows.add_row(output.time_cell(entry.at), title, state, output.health_text(entry.health), entry.because)
     yield rows
 
 
 def _tables(entries: Iterable[LoggedTable]) -> output.Output:
-    rows = output.table("time", "by", "change", "new version", "reason")
+    rows = output.table(output.time_column("time"), "by", "change", "new version", "reason")
     for entry in entries:
-        rows.add_row(output.format_time(entry.at), entry.by, entry.key, entry.version, entry.why)
+        rows.add_row(output.time_cell(entry.at), entry.by, entry.key, entry.version, entry.why)
     yield rows
 
 
-_LOGS = {
+_LOGS: Mapping[str, Command] = {
+    "events": events,
     "answers": answers,
     "health": log_command("health", LoggedStatus, "Show changes of the health of addresses and pools", _health),
     "alerts": log_command("alerts", LoggedAlert, "Show alerts, and their contact groups", _alerts),
@@ -231,7 +208,8 @@ _LOGS = {
 }
 
 commands = create_group(
-    "Show logged events, newest first.",
+    "Show logged events, newest first. Without a command, it shows `events`.",
     _LOGS,
     old_names={"switches": "answers", "standings": "health", "deliveries": "notifications"},
+    default="events",
 )

@@ -35,6 +35,14 @@ URL_ORIGINS = {
 """What an error says about a URL that the user gave. The keys are Typer's names for where an option's value comes from.
 With any other source, the URL is a default."""
 
+STATE_FILTERS = {
+    **{health: f"--health {health}" for health in ("up", "degraded", "down")},
+    **{state: f"--{state}" for state in ("available", "unavailable", "enabled", "disabled")},
+    "ok": "--health up",
+    "not monitored": "--health 'not monitored'",
+    "fallback": "--unavailable",
+}
+"""For each state that `show` prints: the option that lists only objects in that state."""
 
 RETRY_DELAY = 1.0
 """Seconds between two attempts to find a running node."""
@@ -75,6 +83,13 @@ def find_node(context: typer.Context, url: str, state: Path) -> NodeAddress:
             return NodeAddress(running_url, origin, is_from_folder=True)
         reason = f"no node runs with the state folder {state}"
     return NodeAddress(url, f"the URL is the default, because {reason}: give --state or --url")
+
+
+def refuse_state_as_filter(context: typer.Context, state: Path) -> None:
+    """Raises a usage error for `show --state down` and the like, unless there is a folder of that name."""
+    remedy = STATE_FILTERS.get(str(state).lower())
+    if remedy and "health" in context.params and not state.is_dir():
+        raise typer.BadParameter(f"--state names the node's state folder: to filter by state, write {remedy}")
 
 
 def read_url(text: str, option: str = "--url") -> str:

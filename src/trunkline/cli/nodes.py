@@ -9,7 +9,7 @@ import typer
 from rich.text import Text
 
 from trunkline.cli.changes import reasons_of
-from trunkline.cli.output import Output, format_time, table
+from trunkline.cli.output import Output, table, time_cell, time_column
 from trunkline.cli.session import Session, create_group
 from trunkline.results.nodes import Member, Promoted, RolloutState
 
@@ -69,11 +69,11 @@ def _render_promoted(promoted: Promoted) -> Output:
 
 
 def _render(nodes: Sequence[Member]) -> Output:
-    rows = table("node", "role", "state", "revision", "answers", "version", "last contact")
+    rows = table("node", "role", "state", "revision", "answers", "version", time_column("last contact"))
     newest_revision = max(node.published for node in nodes)
     digests = {node.digest for node in nodes if node.published == newest_revision and node.digest}
     for node in nodes:
-        last_contact = format_time(node.heard) if node.heard else ""
+        last_contact = time_cell(node.heard) if node.heard else ""
         state = _state(node, newest_revision, same_answers=len(digests) < 2)
         rows.add_row(node.name, node.role, state, str(node.published), node.digest, node.version, last_contact)
     yield rows

@@ -50,6 +50,8 @@ LATER_EXAMPLES = "02:00, 'sun 02:00', 3h, or 2030-03-31T02:00"
 
 Since = Annotated[str | None, typer.Option("--since", help=f"Only from this time on: {TIME_EXAMPLES}.")]
 Until = Annotated[str | None, typer.Option("--until", help=f"Only up to this time: {TIME_EXAMPLES}.")]
+Contains = Annotated[str | None, typer.Option("--contains", help="Only with this text, in upper or lower case.")]
+Limit = Annotated[int, typer.Option("--limit", "-n", min=1, max=1000, help="Number of entries.")]
 
 
 def read_duration(text: str) -> float:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime
@@ -113,8 +114,30 @@ def grid(rows: Iterable[tuple[str, str | Text]]) -> Table:
 
 
 def format_time(seconds: float | None) -> str:
-    """A time in seconds since the epoch, as local time."""
-    return "never" if seconds is None else f"{datetime.fromtimestamp(seconds):%Y-%m-%d %H:%M:%S}"
+    """A time in seconds since the epoch, as local time with its zone: 2030-03-31 02:00:00 UTC+8."""
+    if seconds is None:
+        return "never"
+    return f"{datetime.fromtimestamp(seconds):%Y-%m-%d %H:%M:%S} {_zone_at(seconds)}"
+
+
+def time_column(title: str) -> str:
+    """The heading of a column of times, with the present zone."""
+    return f"{title} ({_zone_at(time.time())})"
+
+
+def time_cell(seconds: float | None) -> str:
+    """A time below a `time_column`. It has its own zone only if that differs, because of daylight saving time."""
+    return format_time(seconds).removesuffix(f" {_zone_at(time.time())}")
+
+
+def _zone_at(seconds: float) -> str:
+    """The local zone at that time: UTC, UTC+8 or UTC-3:30. Abbreviations such as CST have several meanings."""
+    offset = time.localtime(seconds).tm_gmtoff
+    if not offset:
+        return "UTC"
+    hours, minutes = divmod(abs(offset) // 60, 60)
+    sign = "+" if offset > 0 else "-"
+    return f"UTC{sign}{hours}:{minutes:02}" if minutes else f"UTC{sign}{hours}"
 
 
 def format_seconds(value: float | None) -> str:

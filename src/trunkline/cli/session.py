@@ -178,6 +178,7 @@ def _open_session(
     from trunkline.cli.kinds import with_suggestion
     from trunkline.cli.node_client import NodeClient, with_origin
 
+    node_address.refuse_state_as_filter(context, state)
     token = node_address.given_token(context, token, token_file)
     node = node_address.find_node(context, url, state)
     token = node_address.token_for(node, token, state)

@@ -51,10 +51,10 @@ def _pools(rows: Iterable[PoolStatus]) -> RenderableType:
 
 
 def _addresses(rows: Iterable[AddressStatus]) -> RenderableType:
-    result = output.table("address", "endpoint", "state", "health", "since", "reason")
+    result = output.table("address", "endpoint", "state", "health", output.time_column("since"), "reason")
     for row in sorted(rows, key=_urgency):
         since = max((task.since for task in row.tasks if task.since), default=None)
-        time = output.format_time(since) if since else ""
+        time = output.time_cell(since) if since else ""
         health = _address_health(row)
         result.add_row(row.name, row.endpoint, _state(row), output.health_text(health), time, _address_reason(row))
         for line_status in row.lines:
@@ -113,11 +113,13 @@ def _state(row: AddressStatus | PoolStatus | DomainStatus, *, otherwise: str = "
 
 
 def _locations(rows: Iterable[LocationStatus]) -> RenderableType:
-    result = output.table("location", "city", "carrier", "lines", "state", "tasks", "last report", "remark")
+    result = output.table(
+        "location", "city", "carrier", "lines", "state", "tasks", output.time_column("last report"), "remark"
+    )
     for row in rows:
         state = output.state_text(_location_state(row))
         lines = ", ".join(row.lines)
-        last_report = output.format_time(row.heard)
+        last_report = output.time_cell(row.heard)
         result.add_row(row.name, row.city, row.carrier, lines, state, f"{row.tasks:,}", last_report, row.remark)
     return result
 
@@ -130,11 +132,11 @@ def _location_state(location: LocationStatus) -> str:
 
 def resolved_hosts(address: AddressStatus) -> RenderableType:
     """The IP addresses of a flattened address for each type and line."""
-    result = output.table("type", "line", "addresses", "ttl", "resolved at", "time")
+    result = output.table("type", "line", "addresses", "ttl", "resolved at", output.time_column("time"))
     for host in address.hosts:
         ips = [f"{ip} (down)" if ip in host.left_out else ip for ip in host.ips]
         location = f"{host.location}, by client subnet" if host.by_subnet else host.location
-        time = output.format_time(host.resolved) if host.resolved else ""
+        time = output.time_cell(host.resolved) if host.resolved else ""
         ttl = output.format_seconds(host.ttl)
         if host.stale:
             time += " (stale)"
@@ -144,14 +146,14 @@ def resolved_hosts(address: AddressStatus) -> RenderableType:
 
 def results_by_location(address: AddressStatus) -> RenderableType:
     """The last result of each check of an address at each location."""
-    result = output.table("monitor", "port", "location", "state", "since", "result")
+    result = output.table("monitor", "port", "location", "state", output.time_column("since"), "result")
     for task in address.tasks:
         monitor = f"{task.monitor} at {task.endpoint}" if task.endpoint else task.monitor
         port = str(task.port or "")
         if not task.places:
             result.add_row(monitor, port, "", output.health_text(task.state), "", task.detail)
         for report in task.places:
-            since = output.format_time(report.since) if report.since else ""
+            since = output.time_cell(report.since) if report.since else ""
             is_counted = report.counts
             detail = report.detail if is_counted else f"{report.detail}; does not count now"
             result.add_row(monitor, port, report.place, output.health_text(report.state), since, detail)
@@ -192,10 +194,12 @@ def _maintenance(rows: Iterable[Json]) -> RenderableType:
     """Planned maintenance. A series has the times of its next occurrence."""
     from trunkline.documents.maintenance import Maintenance  # slow to import
 
-    result = output.table("address", "starts", "ends", "repeats", "by", "reason")
+    result = output.table(
+        "address", output.time_column("starts"), output.time_column("ends"), "repeats", "by", "reason"
+    )
     for row in rows:
         planned = Maintenance.model_validate(row, extra="ignore")
-        starts, ends = map(output.format_time, planned.upcoming)
+        starts, ends = map(output.time_cell, planned.upcoming)
         repeats = f"{planned.repeat}, {planned.time_zone}" if planned.repeat else ""
         result.add_row(planned.name, starts, ends, repeats, planned.by, planned.reason)
     return result
@@ -213,11 +217,13 @@ FORMATS: Mapping[str, Callable[[Any], str | Text]] = {
     "timeout": output.format_seconds,
     "records": lambda records: f"{len(records):,}",
     "state": output.state_text,
-    "since": output.format_time,
-    "expires": lambda at: output.format_time(at) if at else "",
+    "since": output.time_cell,
+    "expires": lambda at: output.time_cell(at) if at else "",
     "channels": _channel_titles,
 }
 """Formatting functions by the name of a field. Other fields are shown as plain text."""
+
+TIME_FIELDS = ("since", "expires")
 
 COLUMNS: Mapping[str, Mapping[str, str]] = {
     "zone": {"zone": "name", "ttl": "ttl", "record sets": "records", "remark": "remark"},
@@ -246,7 +252,8 @@ COLUMNS: Mapping[str, Mapping[str, str]] = {
 
 
 def _documents(columns: Mapping[str, str], rows: Iterable[Json]) -> RenderableType:
-    result = output.table(*columns)
+    titles = [output.time_column(title) if field in TIME_FIELDS else title for title, field in columns.items()]
+    result = output.table(*titles)
     for row in rows:
         result.add_row(*(_cell(field, row.get(field)) for field in columns.values()))
     return result

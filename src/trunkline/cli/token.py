@@ -10,7 +10,7 @@ from rich.text import Text
 
 from trunkline.cli.errors import print_error
 from trunkline.cli.options import read_duration
-from trunkline.cli.output import format_time, state_text, table
+from trunkline.cli.output import state_text, table, time_cell, time_column
 from trunkline.cli.session import Session, create_group
 from trunkline.documents.role import Role
 from trunkline.errors import Conflict
@@ -57,13 +57,13 @@ def list_tokens(session: Session) -> None:
     For example: trunkline token list --json
     """
     tokens = session.client.tokens()
-    rows = table("token", "role", "created", "expires", "last used", "state")
+    rows = table("token", "role", time_column("created"), time_column("expires"), time_column("last used"), "state")
     for token in tokens:
-        last_use = format_time(token.last_used)
+        last_use = time_cell(token.last_used)
         if token.last_address:
             last_use += f" from {token.last_address}"
         state = state_text("expired" if token.expired else "ok")
-        rows.add_row(token.name, _role(token), format_time(token.created), format_time(token.expires), last_use, state)
+        rows.add_row(token.name, _role(token), time_cell(token.created), time_cell(token.expires), last_use, state)
     session.print(tokens, [rows])
 
 
@@ -82,8 +82,8 @@ def whoami(session: Session) -> None:
     For example: trunkline token whoami
     """
     token = session.client.me()
-    row = token.name, _role(token), format_time(token.expires)
-    session.print(token, [table("token", "role", "expires", rows=[row])])
+    row = token.name, _role(token), time_cell(token.expires)
+    session.print(token, [table("token", "role", time_column("expires"), rows=[row])])
 
 
 def _role(token: Holder | TokenInfo) -> str:

@@ -34,15 +34,23 @@ def find_key(config: Config, kind: str, text: str) -> str:
 
     Returns the text itself if nothing matches; raises DocumentError if several objects match.
     """
-    if (kind, text) in config.documents:
-        return text
-    try:
-        matches = _matching_keys(config, kind, text)
-    except ValueError:  # not a valid domain name
-        return text
+    matches = find_keys(config, kind, text)
     if len(matches) > 1:
         raise DocumentError([Problem(f"{kind} {text}", "", Reason("ambiguous", given=text, names=tuple(matches)))])
-    return matches[0] if matches else text
+    return matches[0]
+
+
+def find_keys(config: Config, kind: str, text: str) -> list[str]:
+    """The keys of all objects that the text may mean, such as the addresses that share an endpoint.
+
+    If nothing matches, the text itself is the only key.
+    """
+    if (kind, text) in config.documents:
+        return [text]
+    try:
+        return _matching_keys(config, kind, text) or [text]
+    except ValueError:  # not a valid domain name
+        return [text]
 
 
 def _matching_keys(config: Config, kind: str, text: str) -> list[str]:

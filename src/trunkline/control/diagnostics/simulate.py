@@ -10,7 +10,7 @@ from difflib import get_close_matches
 from itertools import chain
 from math import inf
 
-from trunkline.control.lookup import find_key, find_line_code
+from trunkline.control.lookup import find_keys, find_line_code
 from trunkline.control.traffic import changed_loads
 from trunkline.documents.config import Config
 from trunkline.documents.node_documents import Ranking
@@ -64,7 +64,7 @@ async def simulate(node: Node, failing: Failing) -> Simulation:
     """
     published = node.published
     names = failing_addresses(failing, published.compiled.config)
-    cuts = [_read_cut(text, published.compiled.config) for text in failing.cuts]
+    cuts = [cut for text in failing.cuts for cut in _read_cuts(text, published.compiled.config)]
     cut_verdicts, reports = _cut_verdicts(node, cuts)
     ranker = node.rankings.ranker(time.monotonic(), reports) if cut_verdicts else None
     held = node.publisher.held.statuses if node.publisher.held else ()
@@ -77,7 +77,7 @@ async def simulate(node: Node, failing: Failing) -> Simulation:
 def failing_addresses(failing: Failing, config: Config) -> tuple[str, ...]:
     """The names of all addresses that fail, each once. Raises DocumentError for names that do not exist."""
     failing = Failing(
-        addresses=[find_key(config, "address", name) for name in failing.addresses],
+        addresses=[name for text in failing.addresses for name in find_keys(config, "address", text)],
         pools=failing.pools,
         lines=[find_line_code(config, line) or line for line in failing.lines],
     )
@@ -101,20 +101,20 @@ def failing_addresses(failing: Failing, config: Config) -> tuple[str, ...]:
     return tuple(dict.fromkeys(addresses))
 
 
-def _read_cut(text: str, config: Config) -> tuple[str, str]:
-    """The address and the line in ADDRESS:LINE. Names and IPv6 addresses may contain colons."""
+def _read_cuts(text: str, config: Config) -> list[tuple[str, str]]:
+    """Each address that ADDRESS:LINE means, with the line. Names and IPv6 addresses may contain colons."""
     address, _, line = text.replace("：", ":").rpartition(":")
     if not (address.strip() and line.strip()):
         raise DocumentError([Problem("query", "cut", Reason("not_a_cut", given=repr(text)))])
     address_as_typed = text[: len(address)]  # `address` has had its full-width colons replaced
-    name = find_key(config, "address", address_as_typed.strip())
+    names = find_keys(config, "address", address_as_typed.strip())
     code = find_line_code(config, line.strip())
-    problems = list(_unknown("address", [name], config.addresses))
+    problems = list(_unknown("address", names, config.addresses))
     if not code:
         problems += _unknown("line", [line], config.lines)
     if problems or code is None:
         raise DocumentError(problems)
-    return name, canonical(code)
+    return [(name, canonical(code)) for name in names]
 
 
 def _cut_verdicts(node: Node, cuts: Iterable[tuple[str, str]]) -> tuple[Mapping[str, Verdicts], ReportsByTask]:

@@ -1,0 +1,56 @@
+"""What `trunkline undo` says without a revision: the last change, and the command that undoes it."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from trunkline.cli.changes import changed_objects
+from trunkline.cli.output import Output, format_time, grid
+from trunkline.cli.session import Session
+from trunkline.client import Client
+from trunkline.documents.kind_names import SECTION_OF
+from trunkline.errors import NotFound
+
+if TYPE_CHECKING:
+    from trunkline.results.documents import HistoryEntry
+
+NODE_ITSELF = "trunkline"
+"""The author of writes that a node makes by itself, such as the end of a drain."""
+
+PAGE = 100
+MAX_PAGES = 10
+
+MAX_NAMED = 5
+"""The most objects of the change that are named."""
+
+
+def suggest_undo(session: Session) -> None:
+    """Prints the last change. Raises NotFound if there is none."""
+    write = _last_change(session.client)
+    session.print(write, _render(write))
+
+
+def _last_change(client: Client) -> HistoryEntry:
+    """The newest write of a user that can be undone, which excludes tokens."""
+    before = None
+    for _ in range(MAX_PAGES):
+        writes = client.history(limit=PAGE, before=before, changes=MAX_NAMED)
+        for write in writes:
+            if write.by != NODE_ITSELF and any(change.kind in SECTION_OF for change in write.changes):
+                return write
+        if len(writes) < PAGE:
+            raise NotFound("the history has no change that can be undone")
+        before = writes[-1].revision
+    raise NotFound(f"none of the last {PAGE * MAX_PAGES:,} writes is a change by a user: see `trunkline history`")
+
+
+def _render(write: HistoryEntry) -> Output:
+    rows = [
+        ("last change", f"revision {write.revision} by {write.by}, at {format_time(write.at)}"),
+        ("objects", changed_objects(write)),
+    ]
+    if write.why:
+        rows.append(("reason", write.why))
+    yield grid(rows)
+    yield f"to preview the undo: trunkline undo {write.revision} --dry-run"
+    yield f"to undo it: trunkline undo {write.revision}"
