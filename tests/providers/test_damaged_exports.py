@@ -10,7 +10,7 @@ import pytest
 import yaml
 
 from tests.providers.imported import imported
-from tests.providers.test_import import CASES, EXPORTS
+from tests.providers.samples import CASES, EXPORTS
 from trunkline.errors import DocumentError
 from trunkline.providers.export import ExportFile, responses
 

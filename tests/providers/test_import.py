@@ -6,19 +6,10 @@ import pytest
 import yaml
 from typer.testing import CliRunner
 
+from tests.providers.samples import CASES, EXPORTS
 from trunkline.__main__ import command_line
 
 FOLDER = Path(__file__).parent
-EXPORTS = FOLDER / "exports"
-
-CASES = {
-    "alidns": ("alidns", ["alidns-records-1.json", "alidns-records-2.json", "alidns-weights.json"]),
-    "alidns-gtm": ("alidns", ["alidns-gtm.json", "--nameserver", "ns1.example.net"]),
-    "dnspod": ("dnspod", ["dnspod-records.json", "dnspod-lines.json", "--zone", "example.com"]),
-    "route53": ("route53", ["route53-records.json", "route53-checks.json"]),
-    "octodns": ("octodns", ["example.com.yaml"]),
-    "f5": ("f5", ["bigip_gtm.conf", "--zone", "example.com", "--nameserver", "ns1.example.net"]),
-}
 
 
 def run(*arguments):
