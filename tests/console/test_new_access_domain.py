@@ -115,6 +115,7 @@ def test_the_tutorial_takes_at_most_ten_clicks_on_an_empty_node(page: Page, t: T
             type_into(page, t("Port"), str(port))
             button(page, t("Create")).click()
             expect(page.locator(".q-field--error")).to_contain_text("ns1.example.com")  # as in New zone
+            expect(field(page, t("Name server address"))).to_be_focused()
             type_into(page, t("Name server address"), "127.0.0.1")
             pools = page.locator(".new-objects tbody tr")
             expect(pools.locator("th")).to_have_text(["Mobile", "Telecom", "Unicom", "Global"])
