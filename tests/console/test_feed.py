@@ -8,10 +8,12 @@ import threading
 import time
 from collections.abc import AsyncIterator, Callable
 from functools import partial
+from unittest.mock import Mock
 
 import httpx
 import pytest
 
+from tests.support.waiting import eventually
 from trunkline.client import Client
 from trunkline.console import app, feed
 from trunkline.console.app import Feeds
@@ -175,6 +177,20 @@ async def test_the_last_response_of_a_hanging_node_is_known(node: Node, monkeypa
     node.responding.set()
     assert (await page.until(lambda world: not world.error)).read_at > began  # though nothing changed
     page.feed.unsubscribe(page.update)
+
+
+async def test_the_time_without_open_pages_does_not_count_as_silence(
+    node: Node, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    page = Page(Feeds("http://127.0.0.1:1", QUICK_PACING).of("mine"))
+    page.feed.subscribe(page.update)
+    await page.until(lambda world: world.status)
+    node.read.clear()
+    await asyncio.to_thread(eventually, lambda: len(node.read) > 1)  # polls without a change
+    page.feed.unsubscribe(page.update)
+    await end_of_feeds()
+    monkeypatch.setattr(feed, "time", Mock(time=time.time, monotonic=lambda: time.monotonic() + 3600))
+    assert (await page.feed.current_state()).error is None
 
 
 async def test_an_invalid_response_does_not_end_the_feed(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -74,7 +74,7 @@ def test_every_page_shows_since_when_a_hanging_node_has_not_responded(
     pages = [open_page("/"), open_page("/zones", locale="zh-CN")]
     console.tutorial.node.process.send_signal(signal.SIGSTOP)
     try:
-        for page, text in zip(pages, ("The node has not responded since 2", "节点自 2"), strict=True):
+        for page, text in zip(pages, ("shows its state of 2", "页面显示的是 2"), strict=True):
             expect(page.get_by_role("status").filter(has_text=text)).to_be_visible(timeout=15_000)
     finally:
         console.tutorial.node.process.send_signal(signal.SIGCONT)

@@ -136,6 +136,7 @@ class Feed:
             if self._thread is None:
                 self._last_unsubscribed = time.monotonic()
                 self._has_state.clear()  # the last state may be a day old
+                self._timer.stop()  # the previous thread may have left a deadline, but no request is under way
                 self._thread = threading.Thread(target=self._run, name="feed", daemon=True)
                 self._thread.start()
                 self._check_timeout()

@@ -265,7 +265,7 @@ def notices(t: Translator, state: ConsoleState, *, with_problems: bool = True) -
             return (Notice(t("The node does not respond: {why}", why=t.reason(state.error))),)
         when = format_time(t, state.last_response)
         message = t(
-            "The node has not responded since {when}, and this page shows its state of that time: {why}",
+            "The node does not respond, and this page shows its state of {when}: {why}",
             when=when,
             why=t.reason(state.error),
         )
