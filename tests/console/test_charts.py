@@ -14,7 +14,7 @@ from tests.console.accessibility import findings_in_both_themes
 from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
 from tests.console.steps import IS_AS_WIDE_AS_THE_WINDOW, PHONE
-from trunkline.console.charts import MIN_STEPS, Axis, Curve, Mark, round_up, time_chart
+from trunkline.console.charts import Curve, Mark, round_up, time_chart
 from trunkline.console.i18n import Translator, zone_of
 from trunkline.console.series_panels import line_curves, name_curves, uptime_strip
 from trunkline.results.series import Day, Series, SeriesKind
@@ -31,10 +31,9 @@ def test_the_axis_ends_at_the_next_round_number(value: float, top: float) -> Non
     assert round_up(value) == pytest.approx(top)
 
 
-@pytest.mark.parametrize(("known", "steps"), [(1, MIN_STEPS), (50, 50), (STEPS, STEPS)])
-def test_the_axis_begins_with_the_data_but_covers_an_hour(known: int, steps: int) -> None:
-    curve = Curve("", [None] * (STEPS - known) + [1.0] * known)
-    assert Axis.of(DAY, [curve]) == Axis((STEPS - steps) * 300, 300, steps)
+def test_the_axis_covers_the_whole_range_on_a_young_node() -> None:
+    chart = time_chart(T, DAY, [Curve("", [None] * (STEPS - 1) + [1.0])], [], str)
+    assert re.findall(r"<span>(\d\d):00</span>", chart) == ["00", "06", "12", "18", "00"]
 
 
 def test_lines_beyond_the_colours_are_added_up_and_unused_ones_left_out() -> None:
@@ -67,7 +66,7 @@ def test_a_chart_has_its_numbers_and_events_as_text() -> None:
     marks = [Mark(600.0 + index, f"event <{index}>") for index in range(7)]
     markup = time_chart(T, DAY, [Curve("<b>", values)], [*marks, Mark(-1.0, "earlier")], lambda value: f"{value:g}/s")
     shown = re.sub(r"<[^>]+>", " ", markup)
-    assert "now 2/s, maximum 5/s at 00:50" in shown
+    assert "average 1.41667/s, maximum 5/s at 00:50" in shown
     assert "&lt;b&gt;" in shown
     assert "event &lt;6&gt;" in shown
     assert "… and 2 more" in shown
@@ -81,11 +80,9 @@ def test_an_event_after_the_last_step_is_shown_at_the_end() -> None:
     assert "M12.00,0V100" in markup
 
 
-@pytest.mark.parametrize(("missing", "now"), [(1, "2 ms"), (2, "–")], ids=["just begun", "missing"])
-def test_a_step_without_a_value_is_not_shown_as_zero(missing: int, now: str) -> None:
-    values = [2.0] * (12 - missing) + [None] * missing
-    shown = time_chart(T, DAY, [Curve("Latency", values)], [], lambda value: f"{value:g} ms")
-    assert f"now {now}, maximum 2 ms" in shown
+def test_a_step_without_a_value_does_not_count_as_zero() -> None:
+    shown = time_chart(T, DAY, [Curve("Latency", [1.0, 3.0, None])], [], lambda value: f"{value:g} ms")
+    assert "average 2 ms, maximum 3 ms" in shown
 
 
 @pytest.mark.parametrize(
@@ -93,7 +90,7 @@ def test_a_step_without_a_value_is_not_shown_as_zero(missing: int, now: str) -> 
     [([1.0] * 4, "100 %"), ([1.0, None, 0.5], "75 %"), ([0.0], "0 %"), ([1.0] * 359 + [0.99], "99.99 %")],
 )
 def test_uptime_is_the_mean_of_the_steps_with_checks(up: list[Any], text: str) -> None:
-    assert text in uptime_strip(T, DAY, up)[1]
+    assert text in uptime_strip(T, up)[1]
 
 
 def test_pages_show_queries_failovers_latency_and_uptime(open_page: Open, console: TutorialConsole) -> None:
@@ -103,13 +100,13 @@ def test_pages_show_queries_failovers_latency_and_uptime(open_page: Open, consol
     expect(page.get_by_text("Failed over", exact=True).first).to_be_visible()
     page.get_by_role("button", name="Queries by line").click()
     expect(items.filter(has_text="China Unicom: 127.3.3.3").first).to_be_visible()
-    expect(items.filter(has_text=re.compile(r"China Mobile\s*now [\d.]+/s"))).to_be_visible()
+    expect(items.filter(has_text=re.compile(r"China Mobile\s*average [\d.]+/s"))).to_be_visible()
     console.go(page, "/")
-    expect(items.filter(has_text=re.compile(r"China Telecom\s*now [\d.]+/s, max"))).to_be_visible()
+    expect(items.filter(has_text=re.compile(r"China Telecom\s*average [\d.]+/s, max"))).to_be_visible()
     expect(items.filter(has_text="server-unicom down: refused").first).to_be_visible()
     console.go(page, "/addresses/server-unicom")
-    expect(page.get_by_text(re.compile(r"Up after 9\d(\.\d+)? % of the checks"))).to_be_visible()
-    expect(page.get_by_text(re.compile(r"now [\d.]+ ms, maximum"))).to_be_visible()
+    expect(page.get_by_text(re.compile(r"Uptime 9\d(\.\d+)? %"))).to_be_visible()
+    expect(page.get_by_text(re.compile(r"average [\d.]+ ms, maximum"))).to_be_visible()
 
 
 @pytest.mark.parametrize(
@@ -132,7 +129,10 @@ def test_a_range_shows_the_values_under_the_pointer_in_the_time_of_the_browser(
     with console.tutorial.node.client() as client:
         day = client.series(["line_queries"], ["telecom"], within="7d")
     known = [(index, value) for index, value in enumerate(day.series[0].values) if value is not None]
-    page.locator(".chart-plot").hover(position={"x": 1, "y": 50})
+    plot = page.locator(".chart-plot")
+    expect(plot).to_have_attribute("data-steps", str(len(day.series[0].values)))  # all seven days, with data or not
+    step_width = plot.evaluate("plot => plot.getBoundingClientRect().width / plot.dataset.steps")
+    plot.hover(position={"x": (known[0][0] + 0.5) * step_width, "y": 50})
     for index, value in known[:2]:
         start = datetime.fromtimestamp(day.start + index * 3600, ZoneInfo(options["timezone_id"]))
         expect(page.locator(".chart-values")).to_be_visible()

@@ -8,7 +8,7 @@ from __future__ import annotations
 import math
 import zlib
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, item, join_markup, span
@@ -18,9 +18,6 @@ from trunkline.results.series import Day
 
 NAMED_COLORS = ("telecom", "unicom", "mobile", "edu", "default")
 """The codes of the client lines that have a colour of their own in the style sheet."""
-
-MIN_STEPS = 12
-"""The minimum number of steps on the axis. Until a node has data for the whole range, its chart is shorter."""
 
 MAX_LISTED_MARKS = 5
 """How many events are listed below a chart. The chart itself marks every event with a vertical line."""
@@ -74,15 +71,6 @@ class Axis:
     steps: int
     """The number of steps."""
 
-    @classmethod
-    def of(cls, day: Day, curves: Sequence[Curve]) -> Axis:
-        """The axis for the curves of `day`. Leading steps without a value are left out, but MIN_STEPS always remain."""
-        all_steps = len(curves[0].values) if curves else MIN_STEPS
-        empty_steps = min((_leading_gap(curve.values) for curve in curves), default=all_steps)
-        shown_steps = max(MIN_STEPS, all_steps - empty_steps)
-        start = day.start + (all_steps - shown_steps) * day.step
-        return cls(start, step=day.step, steps=shown_steps)
-
     @property
     def end(self) -> float:
         """When the last step ends."""
@@ -90,9 +78,7 @@ class Axis:
 
     @property
     def time_format(self) -> str:
-        """The format of times on this axis: with seconds if the steps are short, and with the date if they are long."""
-        if self.step < MINUTE:
-            return "%H:%M:%S"
+        """The format of times on this axis: with the date if the steps are long."""
         return "%H:%M" if self.step < HOUR else "%m-%d %H:%M"
 
     def position(self, at: float) -> float:
@@ -113,16 +99,17 @@ def chart_element(t: Translator) -> MarkupElement:
 
 def time_chart(t: Translator, day: Day, curves: Sequence[Curve], marks: Sequence[Mark], with_unit: Formatter) -> Markup:
     """The curves as stacked areas. `day` is a response of /v1/series."""
-    axis = Axis.of(day, curves)
-    curves = [replace(curve, values=curve.values[-axis.steps :]) for curve in curves]
+    axis = Axis(day.start, day.step, steps=len(curves[0].values))
     marks = [mark for mark in marks if axis.start <= mark.at]
     values_by_step = zip(*(curve.values for curve in curves), strict=True)
     totals = [sum(filter(None, values)) for values in values_by_step]
     top = round_up(max(totals, default=0.0))
     shapes = [*_stacked_areas(axis, curves, top), *(_mark_line(axis, mark) for mark in marks)]
-    notes = [_latest_and_maximum(t, axis, curve, with_unit) for curve in curves]
+    notes = [_average_and_maximum(t, axis, curve, with_unit) for curve in curves]
     plot = _plot(t, axis, curves, shapes, top, with_unit)
-    return join_markup(plot, _time_labels(t, axis), _legend(curves, notes), _events(t, axis, marks))
+    averaged = t("Each value is the average of {minutes} min.", minutes=f"{axis.step / MINUTE:g}")
+    legend = join_markup(_legend(curves, notes), html_tag("p", {"class": "quiet loads-note"}, averaged))
+    return join_markup(plot, _time_labels(t, axis), legend, _events(t, axis, marks))
 
 
 def line_color(line: str) -> str:
@@ -148,11 +135,6 @@ def round_up(value: float) -> float:
     unit = 10.0 ** math.floor(math.log10(value))
     tolerance = 1 + 1e-9  # for floating-point rounding errors
     return next(unit * factor for factor in range(1, 11) if value <= unit * factor * tolerance)
-
-
-def _leading_gap(values: Values) -> int:
-    """The number of steps before the first value."""
-    return next((step for step, value in enumerate(values) if value is not None), len(values))
 
 
 def _plot(
@@ -214,8 +196,6 @@ def _value_box(t: Translator, axis: Axis, curves: Sequence[Curve], with_unit: Fo
 
 def _step_text(t: Translator, axis: Axis, step: int) -> str:
     start = axis.start + step * axis.step
-    if axis.step < MINUTE:
-        return format_time(t, start, axis.time_format)
     return f"{format_time(t, start, '%m-%d %H:%M')} – {format_time(t, start + axis.step, '%H:%M')}"
 
 
@@ -231,14 +211,14 @@ def _legend(curves: Sequence[Curve], notes: Sequence[str]) -> Markup:
     return html_tag("ul", {"class": "chart-legend"}, *rows)
 
 
-def _latest_and_maximum(t: Translator, axis: Axis, curve: Curve, with_unit: Formatter) -> str:
+def _average_and_maximum(t: Translator, axis: Axis, curve: Curve, with_unit: Formatter) -> str:
     maximum, peak_step = max((value or 0.0, step) for step, value in enumerate(curve.values))
     peak_time = format_time(t, axis.start + peak_step * axis.step, axis.time_format)
-    recent_values = [value for value in curve.values[-2:] if value is not None]  # the last step may have no value yet
-    latest = with_unit(recent_values[-1]) if recent_values else "–"
-    if axis.step < HOUR:
-        return t("now {now}, maximum {largest} at {when}", now=latest, largest=with_unit(maximum), when=peak_time)
-    return t("latest {now}, maximum {largest} at {when}", now=latest, largest=with_unit(maximum), when=peak_time)
+    known_values = [value for value in curve.values if value is not None]
+    average = with_unit(sum(known_values) / len(known_values)) if known_values else "–"
+    return t(
+        "average {average}, maximum {largest} at {when}", average=average, largest=with_unit(maximum), when=peak_time
+    )
 
 
 def _events(t: Translator, axis: Axis, marks: Sequence[Mark]) -> Markup:

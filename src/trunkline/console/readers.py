@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import math
 import time
-from collections.abc import Callable, Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable
 from concurrent.futures import Future
 from contextlib import suppress
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from functools import partial
 from threading import Lock
 from typing import Any, TypeVar
@@ -21,7 +22,6 @@ from trunkline.console.console_state import (
     stored_documents,
 )
 from trunkline.errors import NotFound
-from trunkline.results.answers import Traffic
 from trunkline.results.documents import HistoryEntry
 from trunkline.results.logs import LoggedMoment
 from trunkline.results.status import StatusRows
@@ -145,66 +145,36 @@ def _rows_by_id(status: StatusRows) -> dict[DocumentId, ObjectStatus]:
     return {DocumentId(kind_by_row_type[type(row)], row_key(row)): row for row in rows}
 
 
-MAX_COUNTER_AGE = 60.0
-"""Seconds after which earlier counters are too old to compute a current rate from."""
+RATE_WINDOW = 60.0
+"""Seconds over which the query rate is averaged, as the node does for access domains, pools and addresses."""
 
 
 class Meter:
-    """Computes query rates from the node's counters. `read` can be called from any thread."""
+    """Computes the query rate of the whole node from its counters. `read` can be called from any thread."""
 
     def __init__(self, client: Client) -> None:
         self._client = client
         self._lock = Lock()
-        self._last_counters: Traffic | None = None
-        self._counters_read_at = 0.0
-        self._rates = Rates()
+        self._read_at = -math.inf
+        self._samples: list[tuple[float, int]] = []
+        """The node's time and its count of queries, the oldest first."""
 
-    def read(self) -> Rates:
-        """The rates since the counters were last read; empty if that was too long ago. Raises TrunklineError."""
+    def read(self) -> float | None:
+        """Queries per second in the last minute, as far as it was read; None at first. Raises TrunklineError."""
         with self._lock:
-            age = time.monotonic() - self._counters_read_at
-            if age >= RATES_LIFETIME:
-                counters = self._client.traffic()
-                self._rates = (
-                    rates(self._last_counters, counters) if self._last_counters and age < MAX_COUNTER_AGE else Rates()
-                )
-                self._last_counters = counters
-                self._counters_read_at = time.monotonic()
-            return self._rates
-
-
-@dataclass(frozen=True, slots=True)
-class Rates:
-    """Queries per second: of the node, of each access domain by name and type, and of each line.
-
-    `all` is the rate of the whole node. It is None until the counters have been read twice.
-    """
-
-    all: float | None = None
-    domains: Mapping[tuple[str, str], float] = field(default_factory=dict)
-    lines: Mapping[str, float] = field(default_factory=dict)
-
-
-def rates(before: Traffic, after: Traffic) -> Rates:
-    """The rates between two responses of /v1/traffic. A counter that decreased was reset by a restart."""
-    seconds = after.at - before.at
-    if seconds <= 0:
-        return Rates()
-
-    def rate(old_count: float, new_count: float) -> float:
-        new_queries = new_count - old_count if new_count >= old_count else new_count
-        return new_queries / seconds
-
-    old_counts = _domain_queries(before)
-    return Rates(
-        all=rate(before.queries, after.queries),
-        domains={key: rate(old_counts.get(key, 0), count) for key, count in _domain_queries(after).items()},
-        lines={line: rate(before.lines.get(line, 0), count) for line, count in after.lines.items()},
-    )
-
-
-def _domain_queries(counters: Traffic) -> dict[tuple[str, str], int]:
-    return {(domain.name, domain.type): domain.queries for domain in counters.access_domains}
+            if time.monotonic() - self._read_at >= RATES_LIFETIME:
+                now = self._client.traffic()
+                self._read_at = time.monotonic()
+                # A higher count is from before a restart.
+                self._samples = [
+                    (at, count)
+                    for at, count in self._samples
+                    if 0 < now.at - at <= RATE_WINDOW and count <= now.queries
+                ]
+                self._samples.append((now.at, now.queries))
+            first_at, first_count = self._samples[0]
+            last_at, last_count = self._samples[-1]
+            return (last_count - first_count) / (last_at - first_at) if last_at > first_at else None
 
 
 @dataclass(frozen=True, slots=True, eq=False)

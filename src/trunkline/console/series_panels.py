@@ -9,7 +9,7 @@ from itertools import groupby
 from nicegui import ui
 
 from trunkline.client import Client
-from trunkline.console.charts import Axis, Curve, Mark, Values, chart_element, line_color, time_chart
+from trunkline.console.charts import Curve, Mark, Values, chart_element, line_color, time_chart
 from trunkline.console.console_state import DocumentId
 from trunkline.console.drafts.session import DraftSession
 from trunkline.console.i18n import Translator
@@ -197,7 +197,7 @@ def checks_of(client: Client, t: Translator, address: str, within: str) -> Marku
         curve = Curve(t("Latency"), latency)
         parts.append(time_chart(t, day, [curve], marks=[], with_unit=partial(_in_milliseconds, t)))
     if uptime := values_by_kind.get(SeriesKind.ADDRESS_UPTIME):
-        parts += uptime_strip(t, day, uptime)
+        parts += uptime_strip(t, uptime)
     return join_markup(*parts)
 
 
@@ -265,17 +265,16 @@ def changes(log: Iterable[LoggedSwitch], t: Translator) -> list[Mark]:
     ]
 
 
-def uptime_strip(t: Translator, day: Day, uptime: Values) -> tuple[Markup, ...]:
+def uptime_strip(t: Translator, uptime: Values) -> tuple[Markup, ...]:
     """A coloured strip of the uptime along the time axis of the chart above it, and a sentence with the share of checks
     after which the address was up."""
     measured_values = [value for value in uptime if value is not None]
     share = 100 * sum(measured_values) / len(measured_values) if measured_values else 0.0
     if any(value < 1 for value in measured_values):
         share = min(share, 99.99)  # rounding must not hide an outage
-    axis = Axis.of(day, [Curve("", uptime)])
-    states = map(_strip_state, uptime[-axis.steps :])
+    states = map(_strip_state, uptime)
     parts = [strip_part(state, len(list(steps))) for state, steps in groupby(states)]
-    text = t("Up after {share} % of the checks", share=f"{share:.2f}".rstrip("0").rstrip("."))
+    text = t("Uptime {share} %", share=f"{share:.2f}".rstrip("0").rstrip("."))
     return html_tag("div", {"class": "strip", "aria-hidden": "true"}, *parts), html_tag("p", {}, text)
 
 

@@ -24,7 +24,7 @@ from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import ago
 from trunkline.console.parts.widgets import Text, panel, title_row
 from trunkline.console.problem_panel import ProblemPanel
-from trunkline.console.readers import MAX_ENTRIES, Rates, RecentActivity
+from trunkline.console.readers import MAX_ENTRIES, RecentActivity
 from trunkline.console.series_panels import draw_queries_by_line
 from trunkline.errors import TrunklineError
 from trunkline.results.documents import HistoryEntry
@@ -50,12 +50,12 @@ async def build(ctx: PageContext) -> None:
     await draw_queries_by_line(ctx)
     show_changes = _draw_changes(ctx)
 
-    def read() -> tuple[Rates, RecentActivity]:
+    def read() -> tuple[float | None, RecentActivity]:
         return ctx.feed.meter.read(), ctx.feed.recent.read(ctx.state.read_at, ctx.state.revision)
 
     async def update() -> None:
-        rates, activity = await ctx.call(read)
-        figures.rate.set_text("–" if rates.all is None else rate_text(rates.all))
+        rate, activity = await ctx.call(read)
+        figures.rate.set_text("–" if rate is None else rate_text(rate))
         show_changes(activity)
 
     ctx.run_every(UPDATE_INTERVAL, update)
