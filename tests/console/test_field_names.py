@@ -15,7 +15,7 @@ from trunkline.console.i18n import Translator
 from trunkline.console.labels.field_names import change_line, field_title
 from trunkline.console.locale_zh.fields import FIELDS
 from trunkline.console.server_options import setting_fields
-from trunkline.documents.differences import change_text, field_changes
+from trunkline.documents.differences import field_changes
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import SECTIONS
 from trunkline.documents.monitors.monitor import PROTOCOLS
@@ -49,7 +49,19 @@ def test_previews_name_fields_in_chinese_and_keep_what_users_wrote(
 ) -> None:
     (change,) = field_changes(before, after)
     assert change_line(ZH, after.kind, change).startswith(line)
-    assert change_line(Translator(), after.kind, change) == change_text(change.field, change.before, change.after)
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "line"),
+    [
+        (domain(pools=["Legacy"]), domain(pools=[]), "- pool Legacy"),
+        (pool("P", ["a.b"]), pool("P", [{"address": "a.b", "weight": 2}]), "address a.b weight 1 → 2"),
+        (domain(ttl=60), domain(ttl=30), "ttl 60 → 30"),
+    ],
+)
+def test_previews_name_members_in_english_words(before: Document, after: Document, line: str) -> None:
+    (change,) = field_changes(before, after)
+    assert change_line(Translator(), after.kind, change).startswith(line)
 
 
 def test_drafts_and_the_history_use_the_same_names() -> None:

@@ -30,7 +30,7 @@ def test_a_failed_server_is_found_from_home_with_its_error_and_everything_that_u
     expect(row(page, "server-mobile")).to_have_count(0)
     page.get_by_role("link", name="server-unicom").click()
     expect(page.get_by_role("heading", name="server-unicom")).to_be_visible()
-    expect(page.get_by_role("row", name=re.compile("here"))).to_contain_text("refused")
+    expect(page.get_by_role("row", name=re.compile("this node"))).to_contain_text("refused")
     expect(page.get_by_role("link", name="Unicom", exact=True)).to_be_visible()
     expect(page.get_by_role("link", name="gtm.example.com A")).to_be_visible()
 

@@ -197,7 +197,7 @@ def test_a_disabled_pool_is_not_available_whatever_its_health() -> None:
 def test_the_reason_of_a_pool_names_the_unavailable_addresses_and_the_judgement() -> None:
     found = config(monitor("web"), addresses("a", "b", monitors=["web"]), pool("P", ["a", "b"], judgement="all_ok"))
     because = availability(found, ["b"]).pools["P"].because
-    assert because == "1 of 2 addresses available, all_ok is not met: b down (connection refused)"
+    assert because == "1 of 2 addresses available, but all must be: b down (connection refused)"
 
 
 @pytest.mark.parametrize(

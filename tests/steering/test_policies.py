@@ -93,7 +93,9 @@ def test_only_available_members_have_weights() -> None:
     assert chosen is not None
     assert [(pool.name, pool.weight) for pool in chosen.pools] == [("P", 3), ("Q", 1)]
     assert [address.weight for address in chosen.pools[0].addresses] == [20, 10]
-    assert str(chosen.reason).startswith("P 3, Q 1 by weight; P → a down (connection refused) → b 20, c 10 by weight")
+    assert str(chosen.reason).startswith(
+        "one of P (weight 3), Q (weight 1); P → a down (connection refused) → one of b (weight 20), c (weight 10)"
+    )
 
 
 def test_equal_serials_are_ordered_by_name() -> None:

@@ -51,7 +51,7 @@ class Contacts:
         t = ctx.t
         with ui.element("section").classes("panel contacts"):
             with title_row(t("Contacts")):
-                new_button = ui.button(t("New contact group"), on_click=lambda: edit_group(ctx)).props("flat")
+                new_button = ui.button(t("Several channels …"), on_click=lambda: edit_group(ctx)).props("flat")
                 new_button.tooltip(t("For several channels, or a URL in an environment variable of the node"))
             titles = t("Name"), t("Sent to"), t("For all access domains"), ""
             empty_text = t("No contacts yet. Add one below to receive alerts.")
@@ -92,7 +92,7 @@ class Contacts:
 
     async def _delete(self, name: str) -> None:
         t = self._t
-        warning = t("Its members no longer receive alerts.")
+        warning = t("It no longer receives alerts.")
         if await confirm_by_name(t, t("Delete {name}", name=name), warning, name, t("Delete")):
             await self._ctx.try_call(remove_contact, self._ctx.client, name)
 
@@ -109,7 +109,7 @@ async def edit_group(ctx: PageContext, name: str = "") -> None:
         _draw_url_examples(t)
         return lambda: {"name": name_input.value or "", "remark": remark.value or "", "channels": channels.values()}
 
-    saved = await edit_document(ctx, ContactGroup, name, t("New contact group"), draw)
+    saved = await edit_document(ctx, ContactGroup, name, t("New contact"), draw)
     if saved and not name:
         await ctx.try_call(set_alerted, ctx.client, saved.name, alerted=True)
 

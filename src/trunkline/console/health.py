@@ -86,7 +86,7 @@ def _draw_table(t: Translator) -> Callable[[Sequence[Result]], None]:
 
     def cells(result: Result) -> tuple[str | Cell, ...]:
         report = result.report
-        title = join_markup(span(result.subject), html_tag("div", {"class": "quiet"}, report.place))
+        title = join_markup(span(result.subject), html_tag("div", {"class": "quiet"}, t.location(report.place)))
         since = "" if report.since is None else duration(t, report.since)
         return Cell(title, tag="th"), chip(t, task_state(report)), with_note(t.reason(report.reason), since)
 

@@ -96,7 +96,7 @@ def _result(t: Translator, host: ResolvedHost) -> Markup:
 
 def _source(t: Translator, host: ResolvedHost, *, with_time: bool) -> Markup:
     """Who resolved the host, and when."""
-    parts = [span(host.location or "–")]
+    parts = [span(t.location(host.location or "–"))]
     if host.by_subnet:
         parts.append(span(t("with a client subnet"), "quiet block"))
     if with_time and host.resolved:

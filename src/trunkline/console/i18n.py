@@ -37,20 +37,11 @@ KINDS: Mapping[str, str] = {
     "maintenance": "Maintenance",
     "silence": "Silence",
     "place": "Location",
-    "contact_group": "Contact group",
+    "contact_group": "Contact",
     "settings": "Settings",
     "token": "Token",
 }
 """The names of the kinds of documents that users edit."""
-
-JUDGEMENT: Mapping[str, str] = {
-    "any_ok": "at least one",
-    "p30_ok": "at least 30 %",
-    "p50_ok": "at least 50 %",
-    "p70_ok": "at least 70 %",
-    "all_ok": "all",
-}
-"""Judgement → how many members must be up, in words."""
 
 TIME_FORMAT = "%Y-%m-%d %H:%M:%S"
 
@@ -102,6 +93,10 @@ class Translator:
             return self("Everyone") if code == ANY_LINE else code
         return line.zh if self.language == "zh" else line.name
 
+    def location(self, name: str) -> str:
+        """The name of a location. A single node's own location is named `here` unless the user chose a name."""
+        return self("this node") if name == "here" else name
+
     def time(self, at: float, form: str = TIME_FORMAT) -> str:
         """Date and time in the user's time zone. `at` is Unix time."""
         return datetime.fromtimestamp(at, UTC).astimezone(self.zone).strftime(form)
@@ -116,8 +111,7 @@ class Translator:
         formatters = {**ENGLISH.shown, **dict.fromkeys(("line", "lines", "carrier"), self.line)}
         formatters["at"] = self.time
         if self.language == "zh":
-            return chinese_language(formatters)
-        formatters["judgement"] = lambda code: f"“{JUDGEMENT.get(code, code)}”"
+            return chinese_language(formatters | dict.fromkeys(("location", "places"), self.location))
         return Language(ENGLISH_REASONS, formatters)
 
     def reason(self, reason: Reason) -> str:

@@ -53,6 +53,9 @@ _INVISIBLE = re.compile("[\x00-\x1f\x7f-\x9f\u00ad\u200b\u200e\u200f\u2028-\u202
 """Control, invisible and bidirectional characters. Joiners (U+200C, U+200D) are allowed, because some scripts need
 them."""
 
+DOT_SEGMENTS = (".", "..")
+"""Browsers and HTTP clients remove these from the path of a URL (RFC 3986 section 5.2.4)."""
+
 _IN_QUOTES = re.compile(f"{TYPOGRAPHIC_QUOTES.pattern}(.+){TYPOGRAPHIC_QUOTES.pattern}")
 
 _PLAIN_DOMAIN_NAME = re.compile(r"(?:\*\.)?[a-z0-9_.-]*[a-z]")
@@ -97,7 +100,7 @@ def _has_plain_name(document: Document) -> bool:
     name = document.name
     if document.kind in ("access_domain", "zone"):
         return _PLAIN_DOMAIN_NAME.fullmatch(name) is not None
-    return name.isascii() and name.isprintable()
+    return name.isascii() and name.isprintable() and name not in DOT_SEGMENTS
 
 
 def invisible_characters(name: str) -> Iterator[Reason]:
@@ -327,6 +330,8 @@ def _neighbours(document: Document) -> Iterator[Key]:
 def _name_problems(document: Document) -> Iterator[Reason]:
     if not isinstance(document, AccessDomain | Zone):
         yield from invisible_characters(document.name)
+        if document.name in DOT_SEGMENTS:
+            yield Reason("dots_as_name", given=document.name)
         if quoted := _IN_QUOTES.fullmatch(document.name):
             yield Reason("name_in_quotes", given=document.name, remedy=Reason("write", name=quoted[1]))
         return

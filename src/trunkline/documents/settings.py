@@ -221,7 +221,7 @@ class Settings(Document):
     rate_limit: RateLimit = Field(RateLimit(), exclude=True, description="limits per client network")
     floods: Floods = Field(Floods(), description="deprecated: use rate_limit", json_schema_extra={"deprecated": True})
     dns: DnsSettings = Field(DnsSettings(), description="DNS server options, and the query log")
-    alert_groups: Groups = Field((), description="contact groups that receive alerts; none: no alerts are sent")
+    alert_groups: Groups = Field((), description="contacts that receive alerts; none: no alerts are sent")
     alert_events: tuple[Event, ...] = Field(
         tuple(map(Event, DOMAIN_EVENTS)),
         description="events that cause alerts; if all events of addresses and pools are listed, problems of a node "

@@ -90,6 +90,7 @@ ERRORS = {
     "choose_prefix": "请使用其他名称前缀",
     "create_zone": "请填写要新建的区域，例如 {name}；或先新建该区域",
     "revision_changed": "当前配置版本是 {revision}，而不是 {expected}；请重新读取后再试",
+    "changed_by": "{by} 在配置版本 {revision} 中修改了 {name}[：{why}]",
     "draft_outdated": "草稿不是基于当前配置版本 {revision}",
     "document": "{kind} {name}",
     "and_more": "{names:、} 和另外 {more:,} 项",

@@ -19,7 +19,7 @@ KINDS = {
     "maintenance": "维护",
     "silence": "静默",
     "place": "探测点",
-    "contact_group": "联系人组",
+    "contact_group": "联系人",
     "settings": "设置",
     "token": "令牌",
 }
@@ -37,7 +37,7 @@ def chinese_language(formatters: Mapping[str, Callable[[Any], str]]) -> Language
 
     words: dict[str, Callable[[Any], str]] = {
         **dict.fromkeys(("kind", "kinds", "noun"), lambda kind: KINDS.get(kind.replace(" ", "_"), kind)),
-        "judgement": lambda code: f"“{JUDGEMENTS.get(code, code)}”",
+        "judgement": lambda code: JUDGEMENTS.get(code, code),
         "state": lambda state: STATES.get(state, state),
         "why": lambda why: AUTOMATIC_CHANGE_REASONS.get(why, why),
         "error": error_text,

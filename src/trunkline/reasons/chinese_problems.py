@@ -29,6 +29,7 @@ PROBLEMS = {
     "string_pattern_mismatch": "{given} 不符合格式 {pattern}",
     "invalid_value": "{given} 无效：{error}",
     "no_value": "没有值 | 请填写，或留空",
+    "dots_as_name": "“{given}”不能作为名称，因为无法通过 URL 访问 | 请使用其他名称",
     "invalid_name": "{given} 不能作为名称：不可含斜杠或控制字符，不可以空格开头",
     "invalid_line_code": "{given} 不能作为线路代码：请用小写字母、数字、_ 和 -，以字母开头",
     "not_one_line_of_ascii": "{given} 不是单行 ASCII 文本[：第 {position} 个字符是 {character}]",

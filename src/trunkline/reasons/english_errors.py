@@ -123,6 +123,7 @@ ERRORS: Mapping[str, str] = {
     "choose_prefix": "choose another --prefix for the names",
     "create_zone": "create one with --zone {name}; or apply the zone first",
     "revision_changed": "the store is at revision {revision}, not {expected}; read it again and retry",
+    "changed_by": "{by} changed {name} in revision {revision}[: {why}]",
     "draft_outdated": "the draft is not based on revision {revision}",
     "document": "{kind} {name}",
     "and_more": "{names:, } and {more:,} more",

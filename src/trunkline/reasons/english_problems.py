@@ -34,6 +34,7 @@ PROBLEMS: Mapping[str, str] = {
     "string_pattern_mismatch": "{given} is not of the form {pattern}",
     "invalid_value": "{error}, not {given}",
     "no_value": "has no value | give it one, or leave it out",
+    "dots_as_name": "'{given}' cannot be a name, because no URL could lead to it | choose another name",
     "invalid_name": "{given} is not a valid name: no slash, no control characters, no leading space",
     "invalid_line_code": "{given} is not a line code: lower-case letters, digits, _ and -, starting with a letter",
     "not_one_line_of_ascii": "{given} is not a single line of printable ASCII[: character {position} is {character}]",

@@ -216,7 +216,16 @@ def _utc_time(at: float) -> str:
     return f"{datetime.fromtimestamp(at, UTC):%Y-%m-%d %H:%M:%S} UTC"
 
 
-ENGLISH = Language(TEMPLATES, {"at": _utc_time})
+JUDGEMENT: Mapping[str, str] = {
+    "any_ok": "at least one",
+    "p30_ok": "at least 30 %",
+    "p50_ok": "at least 50 %",
+    "p70_ok": "at least 70 %",
+    "all_ok": "all",
+}
+"""Judgement → how many members must be up, in words."""
+
+ENGLISH = Language(TEMPLATES, {"at": _utc_time, "judgement": lambda code: JUDGEMENT.get(code, code)})
 
 
 Parameter = str | int | float | Reason | tuple[str | Reason, ...]

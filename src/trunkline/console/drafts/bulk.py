@@ -8,7 +8,9 @@ from dataclasses import dataclass, field
 from nicegui import ui
 
 from trunkline.client import Json
+from trunkline.console.forms.picker import Option, Picker
 from trunkline.console.page import PageContext
+from trunkline.console.parts.chips import Chips
 from trunkline.console.parts.fields import MAX_OFFERED_NAMES, Fields, fill_in, follow_typing, read_number
 from trunkline.console.parts.markup import MarkupElement, html_tag
 from trunkline.console.parts.widgets import Text
@@ -69,11 +71,8 @@ async def replace_pool(ctx: PageContext, selection: Selection, old: str) -> bool
 
     def draw(fields: Fields) -> Work:
         Text("p", t("Selected access domains: {count}", count=selection.count))
-        old_input = _pool_input(ctx, fields, "pool.old", t("Pool to replace"), old)
-        new_input = _new_pool_input(ctx, fields)
-        first_empty = new_input if old else old_input
-        first_empty.props("autofocus")
-        return lambda: _review_pool(ctx, selection, old_input.value.strip(), new_input.value.strip())
+        old_choice = fields.add("pool.old", _PoolChoice(ctx, t("Pool to replace"), old))
+        return _ask_for_new_pool(ctx, fields, selection, old_choice)
 
     return await fill_in(ctx, t("Replace pool"), t("Preview"), draw)
 
@@ -85,31 +84,65 @@ async def delete_used_pool(ctx: PageContext, name: str, users: int) -> bool | No
 
     def draw(fields: Fields) -> Work:
         Text("p", t("Access domains that use it: {count}. They are changed together with the deletion.", count=users))
-        new_input = _new_pool_input(ctx, fields).props("autofocus")
-        selection = Selection(users, filters={"pool": name})
-        return lambda: _review_pool(ctx, selection, old=name, new=new_input.value.strip(), delete=True)
+        return _ask_for_new_pool(ctx, fields, Selection(users, filters={"pool": name}), name)
 
     return await fill_in(ctx, t("Delete {name}", name=name), t("Preview"), draw)
 
 
-async def _review_pool(
-    ctx: PageContext, selection: Selection, old: str, new: str, *, delete: bool = False
-) -> bool | None:
-    if old == new and old:
-        raise DocumentError([Problem("", "pool.new", Reason("same_pool"))])
-    return await review_edit(ctx, selection, pool={"old": old, "new": new or None, "delete": delete})
+def _ask_for_new_pool(ctx: PageContext, fields: Fields, selection: Selection, old: _PoolChoice | str) -> Work:
+    """Draws the input for the pool that replaces `old`. That is another input, or the name of a pool to delete."""
+    new = fields.add("pool.new", _PoolChoice(ctx, ctx.t("Pool in its place")))
+    Text("p", ctx.t("It takes over position, weight and lines. Leave it empty to only remove the pool."), "quiet")
+
+    async def review() -> bool | None:
+        old_name = old if isinstance(old, str) else await old.finish()
+        new_name = await new.finish()
+        if old_name is None or new_name is None:
+            return None
+        if old_name == new_name and old_name:
+            raise DocumentError([Problem("", "pool.new", Reason("same_pool"))])
+        replacement = {"old": old_name, "new": new_name or None, "delete": isinstance(old, str)}
+        return await review_edit(ctx, selection, pool=replacement)
+
+    return review
 
 
-def _new_pool_input(ctx: PageContext, fields: Fields) -> ui.input:
-    text_input = _pool_input(ctx, fields, "pool.new", ctx.t("Pool in its place"))
-    text_input.props["hint"] = ctx.t(
-        "It takes over position, weight and lines. Leave it empty to only remove the pool."
-    )
-    return text_input.on("keydown.enter", fields.submit)
+class _PoolChoice:
+    """An input with suggestions that chooses one pool, or none."""
 
+    def __init__(self, ctx: PageContext, label: str, name: str = "") -> None:
+        self._find = names_of(ctx, PoolStatus)
+        with ui.element("div").classes("chosen wide"):
+            Text("span", label, "quiet").props("aria-hidden=true")
+            self._picker = Picker(ctx.t, label, self._suggest, self._add, ctx.t("Search"))
+            self._chips = Chips(ctx.t, str, lambda removed: self._choose(""))
+            self._message = Text("p", classes="refused").props("role=alert")
+        self._picker.input.props("" if name else "autofocus")
+        self._choose(name)
 
-def _pool_input(ctx: PageContext, fields: Fields, path: str, label: str, value: str = "") -> ui.input:
-    return suggest(fields.text(path, label, value=value), names_of(ctx, PoolStatus))
+    @property
+    def error(self) -> str | None:
+        """What is wrong with the chosen pool."""
+        return self._message.text or None
+
+    @error.setter
+    def error(self, text: str | None) -> None:
+        self._message.set_text(text or "")
+
+    async def finish(self) -> str | None:
+        """The name of the chosen pool; empty for no pool. None if the typed text is unclear, which the input shows."""
+        return self._name if await self._picker.finish() else None
+
+    async def _suggest(self, typed: str) -> list[Option]:
+        names = sorted(await self._find(typed), key=lambda name: (name != typed, not name.startswith(typed)))
+        return [Option(name, name, is_exact=name == typed) for name in names]
+
+    async def _add(self, name: str) -> None:
+        self._choose(name)
+
+    def _choose(self, name: str) -> None:
+        self._name = name
+        self._chips.show([name] if name else [])
 
 
 def names_of(ctx: PageContext, shape: type[Json]) -> Callable[[str], Awaitable[Sequence[str]]]:

@@ -213,4 +213,7 @@ async def apply_draft(ctx: PageContext, draft: Draft, state: ConsoleState, reaso
             return await ctx.write(ctx.client.apply, draft.documents(), why=reason, expected=state.revision)
         except Conflict:
             state = await ctx.read_documents(draft.used())
+    for kind, key in draft.conflicts(state):
+        for write in await ctx.call(ctx.client.history, kind, key, limit=1, changes=1):
+            raise Conflict(Reason("changed_by", by=write.by, name=key, revision=write.revision, why=write.why or None))
     raise Conflict(Reason("draft_outdated", revision=state.revision))

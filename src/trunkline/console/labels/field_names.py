@@ -6,6 +6,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from trunkline.client import Json
+from trunkline.console.drafts.draft import REFERENCES
 from trunkline.console.i18n import Translator
 from trunkline.console.labels import setting_labels
 from trunkline.console.labels.layout import LAYOUTS, Field
@@ -49,12 +50,18 @@ def translated_change(t: Translator, kind: str, change: FieldChange) -> FieldCha
     """The change with its field and values translated. Names that users chose are not translated, even if they equal
     the name of a field."""
     sides = change.before, change.after
-    if t.language == "en" or (kind == "zone" and " " in change.field):  # the names of record sets have a space
+    if kind == "zone" and " " in change.field:  # the names of record sets have a space
         return change
     # A path such as pools.North.weight has a top-level field, the name of a member, and a field of that member.
     top_field, _, inner_path = change.field.partition(".")
     member, _, last_field = inner_path.rpartition(".")
     has_mapping = any(isinstance(side, Mapping) for side in sides)
+    if t.language == "en":
+        references, member_kind = REFERENCES.get(kind, ("", ""))
+        if top_field != references or not inner_path:
+            return change
+        words = (inner_path,) if has_mapping else (member, last_field)
+        return FieldChange(" ".join(filter(None, (member_kind, *words))), *sides)
     if not inner_path or kind == "settings":
         title = field_title(t, kind, change.field)
         field_name = top_field

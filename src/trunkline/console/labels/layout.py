@@ -8,11 +8,11 @@ from dataclasses import dataclass, field
 from typing import Literal
 
 from trunkline.client import Json
-from trunkline.console.i18n import JUDGEMENT
 from trunkline.documents.endpoint import endpoint_type, normalize_endpoint
 from trunkline.documents.monitors.monitor import PROTOCOLS
 from trunkline.documents.monitors.tls import TLS_FIELDS
 from trunkline.policies import all_policies
+from trunkline.reasons.reason import JUDGEMENT
 
 Values = Mapping[str, Json]
 """The content of a form, by field."""
@@ -155,7 +155,7 @@ ACCESS_DOMAIN = Layout(
         ),
         Field(
             "alert_groups",
-            "Contact groups",
+            "Contacts",
             referenced_kind="contact_group",
             applies=_field_is("alert_mode", "instance_config"),
         ),

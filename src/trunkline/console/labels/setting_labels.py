@@ -57,7 +57,7 @@ LABELS = {
     "dns.extended_errors": "Extended DNS errors",
     "dns.tcp_idle": "TCP idle timeout (seconds)",
     "dns.query_log": "Query log: one query in",
-    "alert_groups": "Contact groups",
+    "alert_groups": "Contacts",
     "alert_events": "Alert events",
     "alerts.console_url": "URL of the console",
     "alerts.time_zone": "Time zone",

@@ -38,6 +38,7 @@ WORDS = {
     "Its names no longer resolve. You can restore the zone from the history.": "其中的域名将无法解析。之后可从变更历史中恢复。",
     "The file is too large. The maximum is {maximum} MB.": "文件过大，最大为 {maximum} MB。",
     "No zones found.": "没有找到区域。",
+    "Answered by access domains:": "由以下接入域名应答：",
     "No records found.": "没有找到记录。",
     # Signed zones
     "Sign this zone": "为此区域签名",

@@ -296,7 +296,7 @@ class ObjectTable:
     def _draw_table(self, locations: Sequence[str]) -> None:
         t = self._t
         titles = [t("Name"), t("State")]
-        titles += [t("From {location}", location=location) for location in locations]
+        titles += [t("Checked from {location}", location=t.location(location)) for location in locations]
         if self._kind != "monitor":
             titles.append(t("Queries/s"))
         titles.append(t("Used by"))
@@ -316,7 +316,9 @@ class ObjectTable:
             Cell(with_note(link, summary(t, row)), tag="th"),
             join_markup(chip(t, state), span(reason, "quiet block why")),
         ]
-        cells += [Cell(self._location_cell(row, location), title=location) for location in self._locations or ()]
+        cells += [
+            Cell(self._location_cell(row, location), title=t.location(location)) for location in self._locations or ()
+        ]
         if self._kind != "monitor":
             cells.append(self._rate(row.name))
         cells.append(Cell(_referrer_links(self._kind, row), title=t("Used by")))

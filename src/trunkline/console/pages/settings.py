@@ -51,7 +51,7 @@ async def build(ctx: PageContext) -> None:
     """Builds the section that the parameter `part` of the URL names, or else the first section."""
     t = ctx.t
     section = ctx.query.get("part", "")
-    if section == "channels":  # contact groups have a page of their own
+    if section == "channels":  # contacts have a page of their own
         ui.navigate.to("/contacts")
         return
     titles = {
@@ -139,7 +139,7 @@ def _location_cells(t: Translator, location: LocationStatus) -> tuple[str | Cell
     description = " · ".join(filter(None, (location.city, location.carrier, location.remark)))
     lines = t("On the lines: {lines}", lines=" › ".join(map(t.line, location.lines))) if location.lines else ""
     last_report = t("none yet") if location.heard is None else ago(t, location.heard)
-    name = with_note(span(location.name, "name"), description)
+    name = with_note(span(t.location(location.name), "name"), description)
     return (
         with_note(name, lines),
         with_note(chip(t, state), explanation),
@@ -230,7 +230,7 @@ def _draw_about(ctx: PageContext) -> None:
             t("Revision"): str(state.revision),
             t("DNS addresses"): ", ".join(status.dns) if status else "",
             t("API URL"): ctx.client.url,
-            t("Location"): ", ".join(location.name for location in state.locations if location.here),
+            t("Location"): ", ".join(t.location(location.name) for location in state.locations if location.here),
             t("Line table"): status.line_table if status else "",
             t("Console version"): __version__,
         }
@@ -360,9 +360,9 @@ def expiry_text(t: Translator, token: TokenInfo) -> str:
 
 
 ROLE_DESCRIPTIONS = {
-    "viewer": "Can view everything except contact groups. Cannot change anything.",
-    "operator": "Can also change everything except contact groups, tokens and node settings, and roll back.",
-    "admin": "Full access, including tokens, contact groups and node settings.",
+    "viewer": "Can view everything except contacts. Cannot change anything.",
+    "operator": "Can also change everything except contacts, tokens and node settings, and roll back.",
+    "admin": "Full access, including tokens, contacts and node settings.",
     "agent": "Only for health check agents: they receive checks and report results.",
     "replica": "Only for another node, which copies the whole configuration with its secrets.",
 }

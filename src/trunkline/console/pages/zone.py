@@ -14,7 +14,7 @@ from trunkline.console.drafts.storage import StoredDraft
 from trunkline.console.drafts.zone import SIGNED, RecordInput, ZoneDraft
 from trunkline.console.page import Page, PageContext
 from trunkline.console.parts.fields import Fields
-from trunkline.console.parts.formatting import object_path
+from trunkline.console.parts.formatting import MAX_LISTED, object_path
 from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask
 from trunkline.console.parts.widgets import Text, focus, upload_button
 from trunkline.console.previews.confirm import confirm_by_name, confirm_write
@@ -36,6 +36,7 @@ from trunkline.documents.zones.zone import Zone
 from trunkline.documents.zones.zone_file import export_warning_in, read_zone_file
 from trunkline.errors import DocumentError, NotFound, Problem, TrunklineError
 from trunkline.results.documents import Plan
+from trunkline.results.status import DomainStatus
 
 
 async def build(ctx: PageContext) -> None:
@@ -53,6 +54,7 @@ class _ZonePage:
         self._draft, conflicts = unchanged_draft.with_saved_changes(self._stored.read())
         self._access_domains: frozenset[tuple[str, str]] = frozenset()
         self._access_domain_updates = DocumentUpdates(ctx, self._possible_access_domains, self._show_access_domains)
+        self._domain_search = RefreshTask(self._search_domains, version="")
         self._zone_refresh = RefreshTask(self._read_current, ctx.state.revision)
         self._may_write = ctx.may_change(Zone.kind)
         self._is_secondary = bool(fetched.body.primaries)
@@ -67,7 +69,7 @@ class _ZonePage:
             if self._is_secondary:
                 Text("p", self._t("The records come from the primary servers. Change them on the primary."), "quiet")
             actions = RowActions(self._save_row, self._delete_row, self._undo_row)
-            self._table = RecordTable(self._t, actions, self._access_domain_updates.request, may_write=self._may_edit)
+            self._table = RecordTable(self._t, actions, self._read_access_domains, may_write=self._may_edit)
         self._dynamic = DynamicRecords(ctx, self._draft.zone)
         signing_actions = SigningActions(self._switch_signing, self._edit_move, self._end_move)
         self._signing = SigningSection(ctx, self._draft.name, signing_actions, on=self._is_signed)
@@ -111,6 +113,18 @@ class _ZonePage:
         await self._access_domain_updates.follow(self._ctx)
         await self._signing.run_once()
         self._ctx.on_update(self._update)
+
+    def _read_access_domains(self) -> None:
+        self._access_domain_updates.request()
+        self._domain_search.request_for(self._table.search_text)
+
+    async def _search_domains(self) -> None:
+        text = self._table.search_text.removesuffix(".")
+        if not text:
+            self._table.show_matching_domains(())
+            return
+        page = await self._ctx.statuses(DomainStatus, MAX_LISTED, order="key", zone=self._draft.name, contains=text)
+        self._table.show_matching_domains(page.rows)
 
     def _possible_access_domains(self) -> Iterable[DocumentId]:
         """The IDs that access domains would have at the names in the table. Most of these do not exist."""

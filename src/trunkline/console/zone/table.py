@@ -2,20 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Collection
+from collections.abc import Awaitable, Callable, Collection, Sequence
 from dataclasses import dataclass
 from functools import partial
 
 from nicegui import ui
 
+from trunkline.console.console_state import row_key
 from trunkline.console.drafts.zone import RecordInput, RecordRow, ZoneDraft, absolute
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.data_table import Pager, Rows
 from trunkline.console.parts.fields import Fields
 from trunkline.console.parts.formatting import object_path
-from trunkline.console.parts.markup import MarkupElement, html_tag
+from trunkline.console.parts.markup import MarkupElement, html_tag, span
 from trunkline.console.parts.widgets import Text, focus, named, search_input
 from trunkline.errors import TrunklineError
+from trunkline.results.status import DomainStatus
 
 
 @dataclass(frozen=True, slots=True)
@@ -195,12 +197,31 @@ class RecordTable:
                     Text("span", t("Actions"), "visually-hidden")
             self._rows = Rows[int, RecordRow](ui.element("tbody"), self._draw_row)
         self._empty_note = Text("p", t("No records found."), "quiet")
+        self._matching_domains = MarkupElement("p").props("role=status")
+        self._has_matching_domains = False
         self._pager = Pager(t, self._draw)
 
     @property
     def editing(self) -> bool:
         """Whether a row has inputs that are not in the draft."""
         return any(view.editing for view in self._views.values())
+
+    @property
+    def search_text(self) -> str:
+        """What the user searches for, in lower case."""
+        return str(self._search.value or "").strip().lower()
+
+    def show_matching_domains(self, domains: Sequence[DomainStatus]) -> None:
+        """Links to the access domains that match the search. They answer without being records."""
+        links = [
+            html_tag(
+                "a", {"class": "block", "href": object_path("access_domain", row_key(row))}, f"{row.name} {row.type}"
+            )
+            for row in domains
+        ]
+        self._matching_domains.show(*([span(self._t("Answered by access domains:")), *links] if links else []))
+        self._has_matching_domains = bool(links)
+        self._empty_note.set_visibility(not links and not self._rows.current)
 
     @property
     def names(self) -> set[str]:
@@ -254,11 +275,11 @@ class RecordTable:
         if self._draft is None:
             return
         editing_numbers = {number for number, view in self._views.items() if view.editing}
-        search_text = (self._search.value or "").strip().lower()
+        search_text = self.search_text
         matches = [row for row in self._draft.rows if search_text in _row_text(row)]
         page_rows = self._pager.current_rows(matches)
         open_rows = [row for row in self._draft.rows if row.number in editing_numbers and row not in page_rows]
-        self._empty_note.set_visibility(not matches)
+        self._empty_note.set_visibility(not matches and not self._has_matching_domains)
         self._rows.show({row.number: row for row in (*open_rows, *page_rows)})
         self._views = {number: self._views[number] for number in self._rows.current}
         self._on_draw()
