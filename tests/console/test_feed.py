@@ -190,7 +190,11 @@ async def test_the_time_without_open_pages_does_not_count_as_silence(
     page.feed.unsubscribe(page.update)
     await end_of_feeds()
     monkeypatch.setattr(feed, "time", Mock(time=time.time, monotonic=lambda: time.monotonic() + 3600))
-    assert (await page.feed.current_state()).error is None
+    next_page = Page(page.feed)
+    page.feed.subscribe(next_page.update)
+    node.changes = 1
+    assert (await next_page.until(lambda world: True)).error is None
+    page.feed.unsubscribe(next_page.update)
 
 
 async def test_an_invalid_response_does_not_end_the_feed(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
