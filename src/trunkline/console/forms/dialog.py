@@ -221,7 +221,7 @@ class FormDialog:
             applied = await apply_draft(self._ctx, saved.changes, self._state, self._reason_input.value or "")
         except Conflict as error:
             await self._rebase(saved)
-            self._controls.show_error(error)
+            self._ctx.show_error(error)  # not at the fields, whose errors the next preview clears
         except TrunklineError as error:
             self._controls.show_error(error)
         else:
