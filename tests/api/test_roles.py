@@ -11,7 +11,7 @@ import httpx
 import pytest
 
 from tests.api.route_roles import roles_by_route
-from tests.support.given import address, monitor
+from tests.support.given import address, monitor, records, zone
 from tests.support.node_process import NodeProcess
 from trunkline.api.router import PREFIX
 from trunkline.cli.files import documents_of
@@ -153,12 +153,15 @@ PARAMETERS: Mapping[str, dict[str, str]] = {
     "/references": {"kind": "contact_group", "key": "on-call"},
     "/dependencies": {"kind": "address", "key": "a"},
     "/rename": {"kind": "contact_group", "key": "on-call", "to": "ops"},
+    "/plan/dynamic_records": {"name": "pc.example.org"},
     "/line_table/at": {"address": "192.0.2.1"},
 }
 
 
 def test_channel_urls_are_only_visible_to_admins(gtm: Client, clients: Mapping[Role, httpx.Client]) -> None:
-    gtm.apply([GROUP, SETTINGS, address("a")])
+    updates = [{"key": {"name": "dhcp", "secret": "c2VjcmV0"}}]
+    updated = zone("example.org", updates=updates, dynamic_records=[records("pc", "A", "192.0.2.8")])
+    gtm.apply([GROUP, SETTINGS, address("a"), updated])
     revision = gtm.documents().revision
     gtm.put(ContactGroup.model_validate({**GROUP.model_dump(), "remark": "at night"}))
     gtm.test_contact_group("on-call")

@@ -15,6 +15,7 @@ from trunkline.control.diagnostics.delegation import check_delegation
 from trunkline.control.diagnostics.parent_zone import Lookup
 from trunkline.control.dnssec import check_parent, retire_old_key, roll_key, signing_status
 from trunkline.control.documents.apply import delete_dynamic_records
+from trunkline.control.documents.plan import plan
 from trunkline.control.lookup import read_parameter
 from trunkline.control.moves.check import check_move
 from trunkline.control.roles import OPERATORS, VIEWERS
@@ -22,7 +23,7 @@ from trunkline.control.secondary.fetch import retransfer
 from trunkline.documents.ip_text import read_address
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.results.diagnostics import Delegation, ParentDs
-from trunkline.results.documents import ApplyResult, Retransferred
+from trunkline.results.documents import ApplyResult, Plan, Retransferred
 from trunkline.results.security import KeyAdded, Retired, ZoneSigningStatus
 from trunkline.runtime.threads import off_loop
 
@@ -40,6 +41,11 @@ async def _lookup(
 
 
 LookupParameters = Annotated[Lookup, Depends(_lookup)]
+
+RecordName = Annotated[str, Query(max_length=1000, description="the full name of the records")]
+RecordType = Annotated[
+    str | None, Query(alias="type", max_length=20, description="only those of this type; default: all")
+]
 
 
 @router.add("GET /zones/{name:path}/delegation", VIEWERS, "Check the delegation of a zone", tags=["diagnostics"])
@@ -104,14 +110,16 @@ async def post_retransfer(request: Request, node: ThisNode, caller: Caller, name
     return await retransfer(node, name_in_path(name), request.app.state.destinations, by=caller, why=why)
 
 
+@router.add("GET /plan/dynamic_records", VIEWERS, "Plan the deletion of records from dynamic updates", tags=["zones"])
+async def plan_record_deletion(
+    node: ThisNode, caller: Caller, name: RecordName, record_type: RecordType = None
+) -> Plan:
+    """Nothing is written."""
+    return await plan(node, delete_dynamic_records(name, record_type), caller)
+
+
 @router.add("DELETE /dynamic_records", OPERATORS, "Delete records that came from dynamic updates", tags=["zones"])
-async def delete(
-    request: Writing,
-    name: Annotated[str, Query(max_length=1000, description="the full name of the records")],
-    record_type: Annotated[
-        str | None, Query(alias="type", max_length=20, description="only those of this type; default: all")
-    ] = None,
-) -> ApplyResult:
+async def delete(request: Writing, name: RecordName, record_type: RecordType = None) -> ApplyResult:
     """Use this for records that a tool has left behind, because neither an apply nor a rollback changes dynamic
     records."""
     return await request.submit(delete_dynamic_records(name, record_type))

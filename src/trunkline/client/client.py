@@ -80,6 +80,10 @@ class Client(DocumentClient):
             results.documents.ApplyResult, "DELETE", "/v1/dynamic_records", {"name": name, "type": type, "why": why}
         )
 
+    def plan_dynamic_deletion(self, name: str, type: str = "") -> results.documents.Plan:
+        """What `delete_dynamic_records` would change, without a write."""
+        return self.read(results.documents.Plan, "GET", "/v1/plan/dynamic_records", {"name": name, "type": type})
+
     def dnssec(self, zone: str) -> results.security.ZoneSigningStatus:
         """The keys of a signed zone, its DS record, and the next step; raises NotFound."""
         return self.read(results.security.ZoneSigningStatus, "GET", f"{path_of('zone', zone)}/dnssec")

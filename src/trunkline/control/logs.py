@@ -10,6 +10,7 @@ from typing import Any, NamedTuple, TypeVar
 
 from pydantic import TypeAdapter
 
+from trunkline.control.history_groups import MAX_GROUPED_CHANGES, group_changes
 from trunkline.control.roles import readers, reads_secrets
 from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.kinds import KINDS
@@ -20,7 +21,7 @@ from trunkline.node.node import Node
 from trunkline.node.publisher import MAX_CHANGES
 from trunkline.reasons.reason import read_reason
 from trunkline.results.answers import AnswerChange
-from trunkline.results.documents import HistoryEntry, RecordedChange
+from trunkline.results.documents import ChangeGroup, HistoryEntry, RecordedChange
 from trunkline.results.logs import (
     ChangedAnswers,
     Logged,
@@ -39,6 +40,14 @@ T = TypeVar("T", bound=Logged)
 MAX_NAMES_PER_MOMENT = 500
 """The most access domains that are listed for one moment: a time at which answers changed. The number is divided
 equally among the moment's changes."""
+
+MIN_GROUPED_CHANGES = 4
+"""A write with at least this many changes is summed up in groups."""
+
+MAX_CACHED_WRITES = 2000
+
+_groups_by_write: dict[tuple[int, float, Role], tuple[ChangeGroup, ...]] = {}
+"""The groups of writes by revision, time and reader. Open pages read the same writes after every change."""
 
 
 class _Log(NamedTuple):
@@ -157,7 +166,31 @@ async def history(node: Node, *, reader: Role, changes: int | None = None, **fil
         return HistoryEntry(write.revision, write.at, write.by, write.why, tuple(visible_changes), write.left_out)
 
     writes = await node.store.history(changes=changes, **filters)
-    return tuple(map(history_entry, writes))
+    selects_objects = any(filters.get(name) for name in ("kind", "key", "contains"))
+    if changes is None or selects_objects:
+        return tuple(map(history_entry, writes))
+    return tuple([replace(history_entry(write), groups=await _groups_of(node, write, reader)) for write in writes])
+
+
+async def _groups_of(node: Node, write: Write, reader: Role) -> tuple[ChangeGroup, ...]:
+    if len(write.changes) + write.left_out < MIN_GROUPED_CHANGES:
+        return ()
+    cache_key = write.revision, write.at, reader
+    if cache_key in _groups_by_write:
+        return _groups_by_write[cache_key]
+    changes = write.changes
+    if write.left_out:
+        writes = await node.store.history(before=write.revision + 1, limit=1, changes=MAX_GROUPED_CHANGES)
+        changes = writes[0].changes if writes else ()  # the write may have been pruned meanwhile
+
+    def reduce(change: StoredChange) -> RecordedChange:
+        return _without_equal_fields(_visible_change(change, reader))
+
+    groups = await asyncio.to_thread(group_changes, changes, reduce)
+    if len(_groups_by_write) >= MAX_CACHED_WRITES:
+        _groups_by_write.clear()
+    _groups_by_write[cache_key] = groups
+    return groups
 
 
 def _without_equal_fields(change: RecordedChange) -> RecordedChange:

@@ -76,6 +76,14 @@ def change_text(field: str, before: Any, after: Any) -> str:
     return f"{field} {value_text(before)} → {value_text(after)}"
 
 
+def new_value_text(change: FieldChange) -> str:
+    """A change that many objects share, without the old value: `TTL → 30`, or a member that was added or removed."""
+    if isinstance(change.before, Mapping) or isinstance(change.after, Mapping):
+        return change_text(change.field, change.before, change.after)
+    field = "TTL" if change.field == "ttl" else change.field
+    return f"{field} → {value_text(change.after)}"
+
+
 def value_text(value: Any) -> str:
     """A value as one line of plain text, without the brackets and quotes of YAML."""
     if isinstance(value, Mapping):

@@ -60,14 +60,21 @@ def address_detection_time(address: Address, monitors: Mapping[str, Monitor]) ->
     return times[failed_count - 1]  # the monitor whose failure takes the address down
 
 
-def domain_failover(domain: AccessDomain, config: Config) -> Reason:
-    """How soon clients of an access domain get another answer when any of its addresses fails, as a sentence."""
+def domain_failover(domain: AccessDomain, config: Config, old_ttl: int = 0) -> Reason:
+    """How soon clients of an access domain get another answer when any of its addresses fails, as a sentence.
+
+    `old_ttl` is the TTL that the access domain is about to give up. Caches keep their present answers for that long.
+    """
     times = {address.name: address_detection_time(address, config.monitors) for address in _addresses(domain, config)}
     detection_times = [time for time in times.values() if time is not None]
     if not detection_times:
         return Reason("no_failover")
     unchecked = len(times) - len(detection_times)
-    return Reason("failover_within", seconds=max(detection_times), ttl=domain.ttl, unchecked=unchecked or None)
+    ttl = max(old_ttl, domain.ttl)
+    new_ttl = domain.ttl if domain.ttl < ttl else None
+    return Reason(
+        "failover_within", seconds=max(detection_times), ttl=ttl, new_ttl=new_ttl, unchecked=unchecked or None
+    )
 
 
 def _addresses(domain: AccessDomain, config: Config) -> Iterator[Address]:

@@ -26,3 +26,8 @@ and `apply --prune` leave them alone, and they do not wait for a staged rollout.
 
 ACCESS_DOMAIN_TYPES = ("A", "AAAA", "CNAME")
 """The record types that the key of an access domain can end with, as in `www.example.com/A`."""
+
+
+def plural_of(kind: str) -> str:
+    """What several objects of a kind are called in a sentence: `access domains`."""
+    return "locations" if kind == "place" else SECTION_OF.get(kind, kind).replace("_", " ")

@@ -6,6 +6,7 @@ The texts take time to load, so import them only where Chinese is written.
 from trunkline.reasons.chinese_alerts import ALERT_REASONS
 from trunkline.reasons.chinese_errors import ERRORS
 from trunkline.reasons.chinese_file_problems import FILE_PROBLEMS
+from trunkline.reasons.chinese_harm import HARM_REASONS
 from trunkline.reasons.chinese_hosts import HOST_REASONS
 from trunkline.reasons.chinese_moves import MOVE_REASONS
 from trunkline.reasons.chinese_problem_list import PROBLEM_LIST_REASONS
@@ -64,6 +65,7 @@ REASONS = {
     **HOST_REASONS,
     **TRAFFIC_REASONS,
     **PROBLEM_LIST_REASONS,
+    **HARM_REASONS,
     **XDP_REASONS,
     **ZONE_REASONS,
     **MOVE_REASONS,
@@ -157,7 +159,8 @@ REASONS = {
     "detected_within": "{seconds} 秒内发现故障",
     "not_enabled": "未启用，仍由区域的记录应答",
     "caches_follow": "缓存在 {ttl} 秒内更新",
-    "failover_within": "{seconds} 秒内发现故障，此后缓存在 {ttl} 秒内更新[；{unchecked} 个地址没有故障切换]",
+    "caches_follow_later": "今后的变更在 {ttl} 秒内到达缓存",
+    "failover_within": "{seconds} 秒内发现故障，此后缓存在 {ttl} 秒内更新[（旧 TTL 过期后为 {new_ttl} 秒）][；{unchecked} 个地址没有故障切换]",
     "no_failover": "没有故障切换：没有地址由健康检查决定",
     # The brake: a limit on how many answers may change within a time window
     "brake_limit": "应答将在 {seconds} 秒内改变 {changing} 次[（已改变 {changed} 次）]，而切换保护阈值为接入域名 {count} 条线路的 {per_cent}%",

@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from trunkline.reasons.english_alerts import ALERTS
 from trunkline.reasons.english_errors import ERRORS
 from trunkline.reasons.english_file_problems import FILE_PROBLEMS
+from trunkline.reasons.english_harm import HARM
 from trunkline.reasons.english_hosts import HOSTS
 from trunkline.reasons.english_moves import MOVES
 from trunkline.reasons.english_problem_list import PROBLEM_LIST
@@ -26,6 +27,7 @@ TEMPLATES: Mapping[str, str] = {
     **MOVES,
     **ALERTS,
     **PROBLEM_LIST,
+    **HARM,
     # General
     "text": "{text}",
     "with_remedy": "{message} ({remedy})",
@@ -116,7 +118,9 @@ TEMPLATES: Mapping[str, str] = {
     "detected_within": "failures are detected within {seconds} s",
     "not_enabled": "not enabled, so the records of its zone are the answer",
     "caches_follow": "caches follow within {ttl} s",
+    "caches_follow_later": "caches follow later changes within {ttl} s",
     "failover_within": "failures are detected within {seconds} s, caches follow within {ttl} s"
+    "[ at first, later within {new_ttl} s]"
     "[; no failover for {unchecked:address|addresses}]",
     "no_failover": "no failover: no address depends on health checks",
     # The brake: a limit on how many answers may change within a time window

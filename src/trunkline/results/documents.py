@@ -11,6 +11,7 @@ from trunkline.documents.field_change import FieldChange
 from trunkline.errors import Problem
 from trunkline.reasons.reason import Reason
 from trunkline.results.answers import AnswerChange
+from trunkline.results.harm import Harm
 from trunkline.results.traffic import Loads
 
 
@@ -33,8 +34,8 @@ class DocumentChange:
     `differences` has up to 1,000 old and new values, without secrets. Lists are compared member by member. For objects
     that viewers may not read, it has only the names of the fields.
 
-    `timing` is a note on when the change takes effect: how fast a new or changed monitor detects failures, how fast
-    caches follow a new TTL, that a disabled access domain does not answer, or the next step for a newly signed zone.
+    `timing` is a note on when the change takes effect: how fast a new or changed monitor detects failures, how long
+    caches keep the old TTL, that a disabled access domain does not answer, or the next step for a newly signed zone.
     """
 
     kind: str
@@ -91,6 +92,8 @@ class Plan:
     `answers` has the changed answers of access domains, and `zones` has the changes of all other answers. `traffic` has
     the addresses and pools that get more or fewer queries.
 
+    `harm` has the names that stop resolving or lose their last working server; it is null if there are none.
+
     `servers` has the name of the address for each record in `answers`, unless its name is the record itself.
 
     `answers_when_up` has the answers that would change later, if servers that are down pass their changed checks.
@@ -106,6 +109,7 @@ class Plan:
     zones: tuple[ZoneChange, ...] = ()
     traffic: Loads = field(default_factory=Loads)
     servers: Mapping[str, str] = field(default_factory=dict)
+    harm: Harm | None = None
     warning_reasons: tuple[Reason, ...] = field(default=(), init=False)
 
     def __post_init__(self) -> None:
@@ -116,6 +120,9 @@ class Plan:
 class ApplyResult:
     """The result of a change, and the new revision. `published` says whether the node answers from that revision.
 
+    `harm` has the names that the change has taken off the air, as in a plan; the response to a repeated request lacks
+    it. `undoable` says whether an undo of `revision` reverts the change.
+
     `warnings` report valid but unusual settings in the changed objects. `warning_reasons` has these warnings as data.
     """
 
@@ -123,6 +130,8 @@ class ApplyResult:
     documents: tuple[DocumentChange, ...]
     published: bool
     warnings: tuple[Problem, ...] = ()
+    harm: Harm | None = None
+    undoable: bool = False
     warning_reasons: tuple[Reason, ...] = field(default=(), init=False)
 
     def __post_init__(self) -> None:
@@ -143,10 +152,24 @@ class RecordedChange:
 
 
 @dataclass(frozen=True)
+class ChangeGroup:
+    """The `count` objects of one kind that a write changed in the same way.
+
+    `differences` has the new values. Old values may differ among the objects, so it has only those of removed members.
+    """
+
+    kind: str
+    what: ChangeKind
+    count: int
+    differences: tuple[FieldChange, ...] = ()
+
+
+@dataclass(frozen=True)
 class HistoryEntry:
     """One write: who, when (seconds since the epoch), why, and each object before and after.
 
-    `left_out` is the number of changes that are not listed, because the request limited their number.
+    `left_out` is the number of changes that are not listed, because the request limited their number. `groups`
+    then sums up the first 5,000 changes, if the request selects no objects.
     """
 
     revision: int
@@ -155,6 +178,7 @@ class HistoryEntry:
     why: str
     changes: tuple[RecordedChange, ...]
     left_out: int = 0
+    groups: tuple[ChangeGroup, ...] = ()
 
 
 @dataclass(frozen=True)

@@ -44,7 +44,7 @@ def answer_changes(
 ) -> tuple[AnswerChange, ...]:
     """The lines of these access domains whose clients get other addresses, sorted by name, default last. `with_ttl`
     includes lines whose clients get the same addresses with another TTL."""
-    comparison = _Comparison(before, after, with_ttl=with_ttl)
+    comparison = Comparison(before, after, with_ttl=with_ttl)
     changes: list[AnswerChange] = []
     for key in sorted_in_steps(set(keys)):
         changes += comparison.changes(key)
@@ -53,7 +53,7 @@ def answer_changes(
 
 def first_answer_changes(before: Compilation, after: Compilation, keys: Iterable[str], limit: int) -> FirstChanges:
     """The first `limit` of `answer_changes`. The others are only counted, which is much faster."""
-    comparison = _Comparison(before, after)
+    comparison = Comparison(before, after)
     changes: list[AnswerChange] = []
     unlisted_count = 0
     for key in sorted_in_steps(set(keys)):
@@ -108,7 +108,7 @@ class _Side:
         return steps(NO_ENABLED_ADDRESS if domain.enabled else DISABLED, Reason("zone_records"))
 
 
-class _Comparison:
+class Comparison:
     """Compares the answers before and after a change, once for all access domains with the same settings."""
 
     def __init__(self, before: Compilation, after: Compilation, *, with_ttl: bool = False) -> None:
@@ -174,7 +174,7 @@ class _Comparison:
         new_choices = self._after.choices.get(key, {})
         has_new_ttl = self._with_ttl and old_choices and new_choices and self._before.ttl(key) != self._after.ttl(key)
         switches: dict[tuple[str, int, int], _Switch] = {}  # several views may have the same line and choices
-        for old_view, new_view in self._view_pairs(key, old_choices, new_choices):
+        for old_view, new_view in self.view_pairs(key, old_choices, new_choices):
             old = old_choices.get(old_view)
             new = new_choices.get(new_view)
             old_addresses = old.answers if old else ()
@@ -197,7 +197,7 @@ class _Comparison:
             self._explanations[id(choice)] = reason, str(reason)
         return self._explanations[id(choice)]
 
-    def _view_pairs(self, key: str, old: Choices, new: Choices) -> Iterable[tuple[View, View]]:
+    def view_pairs(self, key: str, old: Choices, new: Choices) -> Iterable[tuple[View, View]]:
         """The views that the same clients have before and after."""
         if not (old and new):
             return [(view, view) for view in old or new]

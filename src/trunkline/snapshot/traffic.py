@@ -69,6 +69,25 @@ def divide(counts: Counts, compiled: Compiled, table: LineTable) -> Divided:
     return Divided(dict(addresses), dict(pools), estimated, sticky)
 
 
+def queries_with_views(
+    counts: Counts, compiled: Compiled, table: LineTable, views_by_key: Mapping[str, frozenset[View]]
+) -> dict[str, int]:
+    """The queries for each of these access domains from the clients with its views, or from all clients if it has no
+    views. A line counts as a whole if any of its clients have such a view."""
+    totals: defaultdict[str, int] = defaultdict(int)
+    clients = _Clients(table)
+    for (key, lines), queries in counts.items():
+        views = views_by_key.get(key)
+        choices = compiled.choices.get(key)
+        if views is None or not choices:
+            continue
+        classes = clients.classes(lines, frozenset(choices)) if views else {}
+        for line, count in zip(lines, queries, strict=True):
+            if not views or not views.isdisjoint(classes.get(line) or classes[DEFAULT]):
+                totals[key] += count
+    return dict(totals)
+
+
 def shares(choice: Choice) -> tuple[Share, ...]:
     """How often each address comes first in the answer. Records from `all_down_records` have no share."""
     pools = [_each_record_apart(pool) for pool in choice.pools]

@@ -80,7 +80,7 @@ def delete_dynamic_records(name: str, record_type: str | None = None) -> Change:
             raise NotFound(Reason("no_dynamic_records", name=name, type=record_type, zone=zone.name))
         return Draft(put=[with_records(zone, remaining, "dynamic_records")])
 
-    return Change(derive)
+    return Change(derive, is_undoable=False)
 
 
 def draft_of(documents: Iterable[Document], present: Config, warnings: Sequence[Problem] = ()) -> Draft:

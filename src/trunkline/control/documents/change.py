@@ -91,6 +91,8 @@ class Change:
     other nodes, and validates all objects."""
     is_urgent: bool = False
     """Whether the change only sets or clears overrides, which must not wait for a slow store."""
+    is_undoable: bool = True
+    """Whether an undo can revert the change. It leaves the records from dynamic updates as they are."""
     revision_only: bool = False
     """Whether the caller needs only the new revision. The change then returns as soon as it is stored: it lists no
     differences and no warnings, and does not wait until the engine answers from it."""

@@ -76,6 +76,8 @@ def _change(key: Key, before: Document | None, after: Document | None) -> Docume
     fields = changed_fields(before, after)
     timing = _timing(after)
     changed_timing = timing if timing != _timing(before) else None
+    if changed_timing and changed_timing is not _DISABLED and type(before) is AccessDomain and before.enabled:
+        changed_timing = _ttl_note("caches_follow", before.ttl)  # caches keep their answers for the old TTL
     field_differences = _differences(before, after, fields)
     return DocumentChange(kind, name, ChangeKind.CHANGED, fields, field_differences, timing=changed_timing)
 
@@ -84,7 +86,7 @@ def _timing(document: Document | None) -> Reason | None:
     """A note on timing: how a monitor or an access domain affects the failover time, that an access domain is
     disabled, or the next step for a signed zone."""
     if type(document) is AccessDomain:
-        return _caches_follow(document.ttl) if document.enabled else _DISABLED
+        return _ttl_note("caches_follow_later", document.ttl) if document.enabled else _DISABLED
     if type(document) is Zone:
         return Reason("zone_signed", name=document.name) if document.dnssec else None
     if isinstance(document, Monitor):
@@ -93,9 +95,9 @@ def _timing(document: Document | None) -> Reason | None:
 
 
 @lru_cache
-def _caches_follow(ttl: int) -> Reason:
+def _ttl_note(code: str, ttl: int) -> Reason:
     """The note on how soon caches follow a change. It is cached, because 100,000 access domains may share a TTL."""
-    return Reason("caches_follow", ttl=ttl)
+    return Reason(code, ttl=ttl)
 
 
 _DISABLED = Reason("not_enabled")

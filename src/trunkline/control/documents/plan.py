@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from trunkline.control.documents.change import Change
 from trunkline.control.documents.differences import document_changes
+from trunkline.control.documents.harm import find_harm
 from trunkline.control.documents.prepare import PreparedChange, prepare, with_serials
 from trunkline.control.documents.record_changes import zone_changes
 from trunkline.control.documents.rename import rename
@@ -25,14 +26,17 @@ from trunkline.health.availability import Availability
 from trunkline.lines.custom_lines import apply_custom_lines
 from trunkline.node.node import Node
 from trunkline.node.publisher import EngineState
+from trunkline.node.query_rates import Counted
 from trunkline.probes.assignment import expected_of, is_judged_otherwise
 from trunkline.reasons.reason import Reason
 from trunkline.results.answers import AnswerChange
-from trunkline.results.documents import Plan
+from trunkline.results.documents import ApplyResult, Plan
+from trunkline.results.harm import Harm
 from trunkline.results.traffic import Loads
 from trunkline.snapshot.changes import answer_changes
 from trunkline.snapshot.compile import Compiled, Compiler
-from trunkline.snapshot.dead_ends import causes, find_dead_ends
+from trunkline.snapshot.dead_ends import DeadEnds, causes, find_dead_ends
+from trunkline.snapshot.losses import Answers
 
 
 class _Forecast(NamedTuple):
@@ -40,6 +44,7 @@ class _Forecast(NamedTuple):
 
     compiler: Compiler
     compiled: Compiled
+    affected_keys: set[str]
     changed_at_once: tuple[AnswerChange, ...]
     changed_when_up: tuple[AnswerChange, ...]
     """The further changes if servers that are down now pass the checks of their new endpoint or monitor."""
@@ -67,12 +72,14 @@ def _plan(node: Node, published: EngineState, prepared: PreparedChange) -> Plan:
     changes = document_changes(before, prepared.after)
     forecast = _forecast(node, published, prepared.after)
     zones = zone_changes(before.zones, changes, published.compiled, forecast.compiled)
-    traffic = changed_loads(node.recorder.meter.read(), published, forecast.compiler, forecast.compiled)
+    counted = node.recorder.meter.read()
+    traffic = changed_loads(counted, published, forecast.compiler, forecast.compiled)
+    after = _answers_after(forecast)
     warnings = (
         *prepared.draft.warnings,
         *_warn_of_fallbacks(published.compiled, forecast.compiled),
         *find_warnings(with_serials(prepared).after, node.table, changes),
-        *_warn_of_dead_ends(published, forecast.compiled),
+        *_warn_of_dead_ends(published, after),
     )
     return Plan(
         revision=before.revision,
@@ -83,7 +90,36 @@ def _plan(node: Node, published: EngineState, prepared: PreparedChange) -> Plan:
         zones=zones,
         traffic=traffic,
         servers=_server_names(forecast.changed_at_once, published.compiled, forecast.compiled),
+        harm=find_harm(_answers_of(published), after, forecast.affected_keys, changes, counted),
     )
+
+
+def harm_done(
+    node: Node, earlier: EngineState, prepared: PreparedChange, result: ApplyResult, counted: Counted | None
+) -> Harm | None:
+    """The harm of a change that has just been written; `earlier` are the answers before it. Call it in a thread.
+
+    It needs no compilation if the node already answers from the change. `counted` are the queries before the change,
+    or None if the change leaves the engine's counters as they are.
+    """
+    if result.published:
+        after = _answers_of(node.published)
+    else:
+        after = _answers_after(_forecast(node, earlier, prepared.after))
+    keys = _affected_keys(prepared.before, prepared.after)
+    return find_harm(_answers_of(earlier), after, keys, result.documents, counted or node.recorder.meter.read())
+
+
+def _answers_of(published: EngineState) -> Answers:
+    return Answers(published.compiler, published.compiled, published.dead_ends)
+
+
+def _answers_after(forecast: _Forecast) -> Answers:
+    config = forecast.compiled.config
+    dead_ends = DeadEnds()
+    if any(pool.type == "domain" for pool in config.pools.values()):
+        dead_ends = find_dead_ends(forecast.compiled, Availability.of(config, {}))
+    return Answers(forecast.compiler, forecast.compiled, dead_ends)
 
 
 def _server_names(changes: Sequence[AnswerChange], *sides: Compiled) -> dict[str, str]:
@@ -121,25 +157,26 @@ def _fallback_lines(compiled: Compiled, key: str) -> set[str]:
     return {line for line in lines if line}
 
 
-def _warn_of_dead_ends(published: EngineState, after: Compiled) -> list[Problem]:
+def _warn_of_dead_ends(published: EngineState, after: Answers) -> list[Problem]:
     """Warnings about dead ends: addresses that will be in answers, but are hosted names without an IP address."""
-    if not any(pool.type == "domain" for pool in after.config.pools.values()):
-        return []
-    dead_ends = find_dead_ends(after, Availability.of(after.config, {}))
-    cause_by_address = causes(dead_ends, after)
+    cause_by_address = causes(after.dead_ends, after.compiled)
     new_dead_ends = sorted(cause_by_address.keys() - published.dead_ends.users.keys())
     return [Problem(f"{Address.kind} {name}", "endpoint", cause_by_address[name]) for name in new_dead_ends]
+
+
+def _affected_keys(before: Config, after: Config) -> set[str]:
+    """The keys of the access domains whose answers may differ, including deleted ones."""
+    if after.lines != before.lines or is_judged_otherwise(before, after):
+        return after.access_domains.keys() | before.access_domains.keys()
+    return affected_domains(before, after)
 
 
 def _forecast(node: Node, published: EngineState, config: Config) -> _Forecast:
     compiler = published.compiler
     present = published.compiled
-    affected_keys = affected_domains(present.config, config)
-    if is_judged_otherwise(present.config, config):
-        affected_keys |= config.access_domains.keys()
+    affected_keys = _affected_keys(present.config, config)
     if config.lines != present.config.lines:
         compiler = Compiler(apply_custom_lines(node.table, config.lines.values()))
-        affected_keys = config.access_domains.keys() | present.config.access_domains.keys()
     resolutions = published.availability.resolutions
     expected_reports = expected_of(config, node.place, resolutions=resolutions)
     verdicts = node.health.predict(expected_reports, time.time())
@@ -151,11 +188,11 @@ def _forecast(node: Node, published: EngineState, config: Config) -> _Forecast:
     changed_at_once = answer_changes((published.compiler, present), (compiler, at_once), affected_keys, with_ttl=True)
     unconfirmed = node.health.unconfirmed(expected_reports)
     if not unconfirmed:
-        return _Forecast(compiler, at_once, changed_at_once, changed_when_up=())
+        return _Forecast(compiler, at_once, affected_keys, changed_at_once, changed_when_up=())
 
     dependents = config.dependents((Address.kind, task.address) for task in unconfirmed)
     affected_when_up = {key for kind, key in dependents if kind == AccessDomain.kind}
     confirmed = {task: verdict for task, verdict in verdicts.items() if task not in unconfirmed}
     when_up = compiler.recompile(at_once, config, availability_of(confirmed), affected_when_up)
     changed_when_up = answer_changes((compiler, at_once), (compiler, when_up), affected_when_up)
-    return _Forecast(compiler, at_once, changed_at_once, changed_when_up)
+    return _Forecast(compiler, at_once, affected_keys, changed_at_once, changed_when_up)

@@ -20,6 +20,7 @@ from functools import partial
 from trunkline.control.documents.change import NO_PRECONDITION, Change
 from trunkline.control.documents.differences import document_changes, written_changes
 from trunkline.control.documents.new_problems import check_again, work_for
+from trunkline.control.documents.plan import harm_done
 from trunkline.control.documents.prepare import PreparedChange, key_of, prepare, with_serials
 from trunkline.control.documents.warnings import find_warnings, warn_of_unresolved_hosts
 from trunkline.control.roles import Principal, authorise
@@ -61,9 +62,13 @@ async def submit(node: Node, change: Change, principal: Principal) -> ApplyResul
     Raises what `prepare` raises, Forbidden if the principal may not change these objects, Conflict if other nodes keep
     changing them, and StoreUnreadable.
     """
-    result = await _Submission(node, change, principal).store()
+    submission = _Submission(node, change, principal)
     if change.revision_only:
-        return result
+        return await submission.store()
+    earlier = node.published if node.ready else None
+    # The engine forgets the counters of names that it no longer steers. Overrides keep them, and must not wait.
+    counted = await asyncio.to_thread(node.recorder.meter.read) if earlier and not change.is_urgent else None
+    result = await submission.store()
     if node.ready and not result.published:
         result = replace(result, published=await node.wait_for_revision(result.revision, within=PUBLISH_TIMEOUT))
     if not _is_large(result.documents):  # a large change has got its warnings before the write
@@ -71,7 +76,10 @@ async def submit(node: Node, change: Change, principal: Principal) -> ApplyResul
     if node.hosts.usage:
         unresolved = warn_of_unresolved_hosts(node.config, node.hosts.resolutions, result.documents)
         result = replace(result, warnings=(*result.warnings, *unresolved))
-    return result
+    prepared = submission.prepared
+    if earlier and prepared and result.documents:
+        result = replace(result, harm=await asyncio.to_thread(harm_done, node, earlier, prepared, result, counted))
+    return replace(result, undoable=change.is_undoable and submission.is_stored and bool(result.documents))
 
 
 async def wait_for_unknown_revision(node: Node, revision: Revision) -> None:
@@ -88,8 +96,10 @@ class _Submission:
         self._node = node
         self._change = change
         self._principal = principal
-        self._prepared: PreparedChange | None = None
+        self.prepared: PreparedChange | None = None
         """The change of the latest attempt, once it is valid and authorised."""
+        self.is_stored = True
+        """False if overrides have taken effect without the store, and so have no revision of their own yet."""
         self._has_caught_up = False
         """Whether the node has asked the other nodes for their newest writes since the request arrived."""
 
@@ -99,11 +109,12 @@ class _Submission:
             async with self._deadline_if_urgent(), self._node.writing:
                 return await self._write_with_retries()
         except StoreUnreadable as failure:
-            prepared = self._prepared
+            prepared = self.prepared
             if prepared is None and self._is_urgent():
                 prepared = await self._prepare(self._node.config)
             if prepared is None or not _has_only_overrides(prepared):
                 raise
+            self.is_stored = False
             return await self._override_without_store(prepared, failure)
 
     def _is_urgent(self) -> bool:
@@ -128,7 +139,7 @@ class _Submission:
             except StoreUnreadable:
                 raise
             except TrunklineError:
-                is_refused = self._prepared is None
+                is_refused = self.prepared is None
                 if self._has_caught_up and (is_refused or time.monotonic() > give_up_at):
                     raise
                 # A repeated request often looks invalid, because the first request has already made the change.
@@ -147,9 +158,9 @@ class _Submission:
 
     async def _attempt(self) -> ApplyResult:
         """Makes the change from the configuration that this node has now."""
-        self._prepared = None
+        self.prepared = None
         prepared = await self._prepare(self._node.config)
-        self._prepared = prepared
+        self.prepared = prepared
         result = await self._describe(prepared)
         if _is_large(result.documents):
             result = await _with_warnings(result, self._node, prepared.after)
@@ -214,7 +225,7 @@ class _Submission:
         if write is None:
             return None
         changes = () if self._change.revision_only else await asyncio.to_thread(written_changes, write)
-        warnings = self._prepared.draft.warnings if self._prepared else ()
+        warnings = self.prepared.draft.warnings if self.prepared else ()
         return ApplyResult(write.revision, changes, published=False, warnings=warnings)
 
     async def _override_without_store(self, prepared: PreparedChange, failure: StoreUnreadable) -> ApplyResult:

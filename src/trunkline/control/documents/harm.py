@@ -1,0 +1,82 @@
+"""Describes the harm of a change for users: which names are affected, how, and with how much traffic."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from heapq import nsmallest
+
+from trunkline.documents.zones.zone import Zone
+from trunkline.node.query_rates import Counted
+from trunkline.reasons.reason import Reason
+from trunkline.results.documents import DocumentChange
+from trunkline.results.harm import Effect, Harm, HarmedNames
+from trunkline.results.traffic import rate_text
+from trunkline.snapshot.incidents import widest_lines
+from trunkline.snapshot.losses import Answers, Loss, Service, find_losses
+from trunkline.snapshot.outages import names_of
+from trunkline.snapshot.traffic import queries_with_views
+
+MAX_EXAMPLES = 20
+
+MAX_LINES = 5
+"""The most lines that a sentence names."""
+
+_CODES: Mapping[Effect, tuple[str, str]] = {
+    "no_answer": ("name_stops_resolving", "names_stop_resolving"),
+    "no_server": ("name_loses_server", "names_lose_server"),
+}
+"""The codes of the sentences for one name and for several."""
+
+
+def find_harm(
+    before: Answers, after: Answers, keys: Iterable[str], changes: Iterable[DocumentChange], counted: Counted
+) -> Harm | None:
+    """The harm of these changes, which affect the access domains with these keys; None if there is none."""
+    zone_names = [change.key for change in changes if change.kind == Zone.kind]
+    losses = find_losses(before, after, keys, zone_names)
+    if not losses.by_key:
+        return None
+    unanswered = {key: loss for key, loss in losses.by_key.items() if loss.service is Service.NO_ANSWER}
+    unanswered_names = names_of(unanswered)
+    without_server = {
+        key: loss for key, loss in losses.by_key.items() if key.rpartition("/")[0] not in unanswered_names
+    }
+    groups = []
+    if unanswered:
+        groups.append(_group("no_answer", unanswered, before, counted, names_types=losses.keep_other_types))
+    if without_server:
+        groups.append(_group("no_server", without_server, before, counted))
+    count = sum(group.count for group in groups)
+    first_name, _, _ = groups[0].examples[0].rpartition("/")
+    return Harm(count, first_name if count == 1 else str(count), tuple(groups))
+
+
+def _group(
+    effect: Effect, losses: Mapping[str, Loss], before: Answers, counted: Counted, *, names_types: bool = False
+) -> HarmedNames:
+    """The names with these losses. With `names_types`, the sentence says which record types are affected."""
+    names = names_of(losses)
+    partial_names = names - names_of(key for key, loss in losses.items() if not loss.lines)
+    lines = widest_lines(line for loss in set(losses.values()) for line in loss.lines) if partial_names else ()
+    views_by_key = {key: losses[key].views for key, _ in counted.counts if key in losses}
+    queries = queries_with_views(counted.counts, before.compiled, before.compiler.table, views_by_key)
+    steered_count = sum(1 for key in losses if before.compiled.choices.get(key))
+    rate = counted.rate(sum(queries.values())) if steered_count else None
+    is_lower_bound = steered_count < len(losses) or (counted.left_out > 0 and len(views_by_key) < len(losses))
+
+    is_only_partial = len(partial_names) == len(names)
+    is_one_name = len(names) == 1
+    single_code, plural_code = _CODES[effect]
+    reason = Reason(
+        single_code if is_one_name else plural_code,
+        name=min(names) if is_one_name else None,
+        count=None if is_one_name else len(names),
+        types=tuple(sorted({key.rpartition("/")[2] for key in losses})) if names_types else None,
+        lines=lines[:MAX_LINES] if is_only_partial else None,
+        more=len(lines) - MAX_LINES if is_only_partial and len(lines) > MAX_LINES else None,
+        partly=len(partial_names) if partial_names and not is_only_partial else None,
+        rate=rate_text(rate) if rate is not None and not is_lower_bound else None,
+        least_rate=rate_text(rate) if rate and is_lower_bound else None,
+    )
+    examples = nsmallest(MAX_EXAMPLES, losses, key=lambda key: (-queries.get(key, 0), key))
+    return HarmedNames(effect, len(names), tuple(examples), len(partial_names), lines, rate, str(reason), reason)
