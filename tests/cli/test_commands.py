@@ -57,7 +57,7 @@ def test_a_command_prints_its_result(run: Run, typed: str, expected: list[str]) 
     ended = run(*typed.split())
     assert ended.exit_code == 0, ended.output
     assert [text for text in expected if text not in ended.stdout] == []
-    assert not ended.stderr
+    assert [line for line in ended.stderr.splitlines() if not line.startswith("to undo it: ")] == []
 
 
 def test_a_plan_shows_changed_answers(run: Run) -> None:
@@ -240,7 +240,7 @@ def test_a_changed_ttl_changes_the_answer_on_every_line(run: Run, gtm: Client) -
     body = gtm.get("access_domain", "gtm.example.com/A").body | {"ttl": 30}
     typed = json.dumps({"access_domains": [body]})
     planned = run("plan", "-", typed=typed).stdout
-    assert "~ access domain gtm.example.com/A: caches follow within 30 s\n    ttl 60 → 30\n" in planned
+    assert "~ access domain gtm.example.com/A: caches follow within 60 s\n    ttl 60 → 30\n" in planned
     assert "127.1.1.1 (TTL 60 s)" in planned
     assert "127.1.1.1 (TTL 30 s)" in planned
     assert "4 steered answers would change" in planned
@@ -252,7 +252,7 @@ def test_a_plan_says_that_a_new_access_domain_is_not_enabled(run: Run) -> None:
     planned = {enabled: run("plan", "-", typed=text).stdout for enabled, text in typed.items()}
     title = "+ access domain new.example.com/A"
     assert f"{title}: not enabled, so the records of its zone are the answer\n" in planned[""]
-    assert f"{title}: caches follow within 60 s\n" in planned["enabled: true"]
+    assert f"{title}: caches follow later changes within 60 s\n" in planned["enabled: true"]
 
 
 def test_plans_and_documents_say_how_long_a_failover_takes(run: Run, gtm: Client) -> None:

@@ -23,6 +23,8 @@ VARIABLE = (
     r"\(UTC[^)]*\) *",
     r"(?<=revision )\d+",
     r"(?<=, for )\d+ \w+$",
+    r"(?<=trunkline undo )\d+",
+    r"(?<=down for )[^:]+",
     r"(?<=after )[\d.]+ s",
     r"(?<=id: )\d+",
 )

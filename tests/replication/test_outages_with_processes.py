@@ -109,7 +109,7 @@ def test_a_change_with_wait_returns_when_a_paused_node_answers_by_it(pair: Pair)
     resume = threading.Timer(1.0, replica.process.send_signal, [signal.SIGCONT])
     resume.start()
     done = primary.run("disable", "access_domain", "gtm.example.com/A", "--wait")
-    assert (done.returncode, done.stderr) == (0, "")
+    assert (done.returncode, done.stderr.rstrip("0123456789\n")) == (0, "to undo it: trunkline undo ")
     assert addresses(replica, "gtm.example.com") == addresses(primary, "gtm.example.com") == {"127.9.9.9"}
     assert primary.run("enable", "access_domain", "gtm.example.com/A").returncode == 0
 

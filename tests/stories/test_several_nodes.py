@@ -55,7 +55,7 @@ def test_replica_answers_like_its_primary_forwards_writes_and_fails_over_alone(t
                 assert 'trunkline_node_reachable{node="ns2"} 1.0' in metrics
 
             done = replica.run("disable", "address", "server-mobile", "--wait", "--reason", "written at the replica")
-            assert (done.returncode, done.stderr) == (0, "")
+            assert (done.returncode, done.stderr.rstrip("0123456789\n")) == (0, "to undo it: trunkline undo ")
             assert primary.ask(CLIENTS["mobile"]) != {MOBILE}
             assert primary.run("enable", "address", "server-mobile").returncode == 0
             eventually(lambda: replica.ask(CLIENTS["mobile"]), lambda answer: answer == {MOBILE})

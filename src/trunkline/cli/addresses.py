@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from trunkline.cli.errors import print_error
+from trunkline.cli.harm import print_harm, print_undo
 from trunkline.cli.kinds import LIKE_ENDPOINT, full_key, names_of
 from trunkline.cli.node_client import NodeClient
 from trunkline.cli.options import DURATION_EXAMPLES, read_duration
@@ -20,7 +21,7 @@ from trunkline.reasons.shell import shell_arguments, shell_word
 
 if TYPE_CHECKING:
     from trunkline.documents.pool import Override
-    from trunkline.results.documents import ApplyResult
+    from trunkline.results.documents import ApplyResult, Plan
     from trunkline.results.status import AddressStatus
 
 
@@ -44,13 +45,26 @@ OverrideReason = Annotated[str, typer.Option("--reason", help="Why; shown wherev
 Duration = Annotated[str | None, typer.Option("--for", help=f"End after {DURATION_EXAMPLES}; default: never.")]
 
 
+def plan_overrides(client: Client, addresses: Iterable[str], state: str, reason: str, duration: str | None) -> Plan:
+    """What `put_overrides` would change. Raises its errors."""
+    return client.plan(_checked_overrides(client, addresses, state, reason, duration))
+
+
+def _checked_overrides(
+    client: Client, addresses: Iterable[str], state: str, reason: str, duration: str | None
+) -> list[Override]:
+    overrides = []
+    for name in addresses:
+        overrides.append(_override_document(name, state, reason, duration, time.time()))
+        require_address(client, name)
+    return overrides
+
+
 def put_overrides(
     client: Client, addresses: Iterable[str], state: str, reason: str, duration: str | None, *, alert: bool = False
 ) -> ApplyResult:
     """Writes the overrides of these addresses in one revision. Raises NotFound if an address does not exist."""
-    for name in addresses:
-        _override_document(name, state, reason, duration, time.time())  # raises if an option is invalid
-        require_address(client, name)
+    _checked_overrides(client, addresses, state, reason, duration)
     now = client.node_time()  # the client knows the node's time from the responses to the requests above
     overrides = (_override_document(name, state, reason, duration, now) for name in addresses)
     return client.apply([override.model_copy(update={"alert": alert}) for override in overrides], why=reason)
@@ -79,6 +93,9 @@ def delete_each(client: NodeClient, kind: str, names: Sequence[str], reason: str
             is_last = number == len(names)
             if is_last and not results:
                 raise
+    for earlier_result in results[:-1]:  # each has its own revision
+        print_harm(earlier_result.harm)
+        print_undo(earlier_result)
     documents = tuple(document for result in results for document in result.documents)
     published = all(result.published for result in results)
     return client.replace(results[-1], documents=documents, published=published)

@@ -12,6 +12,7 @@ import typer
 
 from trunkline.cli.changes import ListAll, print_change, render_applied, render_plan
 from trunkline.cli.errors import HAS_CHANGES
+from trunkline.cli.harm import Yes, confirm_harm, print_harm
 from trunkline.cli.options import AllNodes, IfRevision, Origin, Paths, Reason
 from trunkline.cli.session import Session
 from trunkline.client.documents import Documents
@@ -21,11 +22,12 @@ from trunkline.runtime.memory import gc_paused
 if TYPE_CHECKING:
     from trunkline.documents.reading.read import ParsedDocument
     from trunkline.results.documents import ApplyResult, Plan
+    from trunkline.results.harm import Harm
 
 R = TypeVar("R", bound="ApplyResult | Plan")
 
-Send = Callable[[Documents], R]
-"""Sends documents to the node, to apply or to plan them, and returns the node's result."""
+Send = Callable[[Documents, int], R]
+"""Sends a number of documents to the node, to apply or to plan them, and returns the node's result."""
 Parsed = tuple["ParsedDocument", ...]
 
 Prune = Annotated[
@@ -46,18 +48,27 @@ def apply(
     reason: Reason = "",
     origin: Origin = None,
     wait: AllNodes = False,
+    yes: Yes = False,
 ) -> None:
     """Create or replace the objects (zones, pools, addresses …) in these files: all, or none if there is an error.
 
     For example: trunkline apply gtm.yaml --reason 'a second data centre'
     """
     from trunkline.cli.files import with_source_lines  # slow to import
+    from trunkline.cli.progress import waiting_for_node
 
     session.refuse_without_token()
-    send = partial(session.client.apply, why=reason, prune=prune, expected=if_revision)
+    confirmed: Harm | None = None
+
+    def send(documents: Documents, count: int) -> ApplyResult:
+        nonlocal confirmed
+        confirmed = confirm_harm(lambda: _plan(session, documents, count, prune=prune), yes=yes)
+        with waiting_for_node(count):
+            return session.client.apply(documents, why=reason, prune=prune, expected=if_revision)
+
     result, parsed = _send_files(session, paths, origin, send)
     locate = partial(with_source_lines, parsed=parsed)
-    print_change(session, result, wait, partial(render_applied, locate=locate))
+    print_change(session, result, wait, partial(render_applied, locate=locate), confirmed)
 
 
 @gc_paused()
@@ -76,12 +87,20 @@ def plan(
     from trunkline.cli.files import with_source_lines  # slow to import
 
     session.refuse_without_token()
-    send = partial(session.client.plan, prune=prune)
+    send = partial(_plan, session, prune=prune)
     result, parsed = _send_files(session, paths, origin, send)
     locate = partial(with_source_lines, parsed=parsed)
+    print_harm(result.harm)
     session.print(result, render_plan(result, locate, list_all=list_all))
     if detailed and (result.documents or result.answers):
         raise typer.Exit(HAS_CHANGES)
+
+
+def _plan(session: Session, documents: Documents, count: int, *, prune: bool) -> Plan:
+    from trunkline.cli.progress import waiting_for_node  # slow to import
+
+    with waiting_for_node(count):
+        return session.client.plan(documents, prune=prune)
 
 
 def _send_files(session: Session, paths: Sequence[Path], origin: str | None, send: Send[R]) -> tuple[R, Parsed]:
@@ -93,14 +112,14 @@ def _send_files(session: Session, paths: Sequence[Path], origin: str | None, sen
     """
     from trunkline.cli.files import read_paths, reading_warnings  # slow to import
     from trunkline.cli.json_files import count_objects, unvalidated_sections
-    from trunkline.cli.progress import waiting_for_node
 
     sections = None if origin else unvalidated_sections(session.client, paths)
     if sections is None:
         return _send_parsed(session, read_paths(paths, origin), send)
     try:
-        with waiting_for_node(count_objects(sections)):
-            result = send(sections)
+        result = send(sections, count_objects(sections))
+    except typer.Exit:
+        raise
     except Exception as error:
         parsed = read_paths(paths)  # raises if the files have mistakes, which are reported instead of `error`
         if _is_about_request_body(error):  # the node may accept the same objects in their validated form
@@ -120,11 +139,10 @@ def _send_files(session: Session, paths: Sequence[Path], origin: str | None, sen
 
 def _send_parsed(session: Session, parsed: Parsed, send: Send[R]) -> tuple[R, Parsed]:
     from trunkline.cli.files import reading_warnings  # slow to import
-    from trunkline.cli.progress import waiting_for_node
     from trunkline.cli.zone_files import documents_to_apply
 
-    with problems_located(parsed), waiting_for_node(len(parsed)):
-        result = send(documents_to_apply(session.client, parsed))
+    with problems_located(parsed):
+        result = send(documents_to_apply(session.client, parsed), len(parsed))
     warnings = (*reading_warnings(parsed), *result.warnings)
     return session.client.replace(result, warnings=warnings), parsed
 

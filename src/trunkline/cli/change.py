@@ -15,10 +15,12 @@ from trunkline.cli.addresses import (
     Pools,
     chosen_addresses,
     delete_each,
+    plan_overrides,
     put_overrides,
 )
 from trunkline.cli.changes import effect_of, print_change, print_plan
 from trunkline.cli.errors import print_error
+from trunkline.cli.harm import Yes, confirm_harm
 from trunkline.cli.kinds import (
     CAN_BE_DISABLED,
     enable_arguments,
@@ -33,10 +35,11 @@ from trunkline.cli.node_client import NodeClient
 from trunkline.cli.options import AllNodes, DryRun, IfRevision, Reason
 from trunkline.cli.output import Output, document_title, state_text
 from trunkline.cli.session import Session
+from trunkline.documents.kind_names import SECTION_OF
 from trunkline.reasons.shell import shell_arguments
 
 if TYPE_CHECKING:
-    from trunkline.results.documents import ApplyResult
+    from trunkline.results.documents import ApplyResult, Plan
 
 KindAndName = Annotated[
     list[str],
@@ -62,15 +65,19 @@ class Action(StrEnum):
     CLEAR = "clear"
 
 
-def enable(session: Session, document: KindAndName, reason: Reason = "", wait: AllNodes = False) -> None:
+def enable(
+    session: Session, document: KindAndName, reason: Reason = "", wait: AllNodes = False, yes: Yes = False
+) -> None:
     """Enable an access domain, a pool or an address.
 
     For example: trunkline enable gtm.example.com
     """
-    _set_enabled(session, document, enabled=True, reason=reason, wait=wait)
+    _set_enabled(session, document, enabled=True, reason=reason, wait=wait, yes=yes)
 
 
-def disable(session: Session, document: KindAndName, reason: Reason = "", wait: AllNodes = False) -> None:
+def disable(
+    session: Session, document: KindAndName, reason: Reason = "", wait: AllNodes = False, yes: Yes = False
+) -> None:
     """Disable an access domain, a pool or an address. Without its access domain, a name has the records of its zone.
 
     A disabled pool has no lines: with source_nearest, its clients get the pool on their next wider line.
@@ -78,7 +85,7 @@ def disable(session: Session, document: KindAndName, reason: Reason = "", wait: 
 
     For example: trunkline disable pool Mobile --reason 'new racks'
     """
-    _set_enabled(session, document, enabled=False, reason=reason, wait=wait)
+    _set_enabled(session, document, enabled=False, reason=reason, wait=wait, yes=yes)
 
 
 def override(
@@ -90,6 +97,7 @@ def override(
     pools: Pools = None,
     duration: Duration = None,
     wait: AllNodes = False,
+    yes: Yes = False,
 ) -> None:
     """Force addresses up or down whatever their health, or let health decide again. To drain them: `trunkline drain`.
 
@@ -97,10 +105,12 @@ def override(
     """
     names = chosen_addresses(session.client, addresses, pools)
     if action is Action.CLEAR:
+        confirmed = confirm_harm(lambda: session.client.plan_undrain(names), yes=yes)
         result = delete_each(session.client, "override", names, reason)
     else:
+        confirmed = confirm_harm(lambda: plan_overrides(session.client, names, action.value, reason, duration), yes=yes)
         result = put_overrides(session.client, names, action.value, reason, duration)
-    print_change(session, result, wait)
+    print_change(session, result, wait, confirmed=confirmed)
 
 
 def delete(
@@ -109,18 +119,26 @@ def delete(
     key: Annotated[str, typer.Argument(help="Its name.", autocompletion=name_after_kind)],
     reason: Reason = "",
     wait: AllNodes = False,
+    yes: Yes = False,
 ) -> None:
     """Delete an object, unless others refer to it.
 
     For example: trunkline delete access-domain gtm.example.com
     """
     kind = read_kind(kind)
-    result = session.client.delete(kind, full_key(session.client, kind, key), why=reason)
-    print_change(session, result, wait)
+    key = full_key(session.client, kind, key)
+    confirmed = confirm_harm(lambda: session.client.plan_deletion(kind, key), yes=yes)
+    print_change(session, session.client.delete(kind, key, why=reason), wait, confirmed=confirmed)
 
 
-def _set_enabled(session: Session, arguments: list[str], *, enabled: bool, reason: str, wait: bool) -> None:
+def _set_enabled(session: Session, arguments: list[str], *, enabled: bool, reason: str, wait: bool, yes: bool) -> None:
     kind, key = _find_document(session, arguments)
+
+    def make_plan() -> Plan:
+        body = {**session.client.get(kind, key).body, "enabled": enabled}
+        return session.client.plan({SECTION_OF[kind]: [body]})
+
+    confirmed = confirm_harm(make_plan, yes=yes)
     result = session.client.patch(kind, key, {"enabled": enabled}, why=reason)
 
     def render(result: ApplyResult) -> Output:
@@ -132,7 +150,7 @@ def _set_enabled(session: Session, arguments: list[str], *, enabled: bool, reaso
             yield Text.assemble(f"{title} is already ", state, f"; revision {result.revision}")
         yield from _remaining_overrides(session.client, kind, key) if enabled else ()
 
-    print_change(session, result, wait, render)
+    print_change(session, result, wait, render, confirmed)
 
 
 def _remaining_overrides(client: NodeClient, kind: str, key: str) -> Output:
@@ -173,6 +191,7 @@ def rename(
     if_revision: IfRevision = None,
     reason: Reason = "",
     wait: AllNodes = False,
+    yes: Yes = False,
 ) -> None:
     """Rename an object together with all references to it.
 
@@ -182,7 +201,9 @@ def rename(
     if dry_run:
         print_plan(session, session.client.plan_rename(kind, name, new))
     else:
-        print_change(session, session.client.rename(kind, name, new, why=reason, store=if_revision), wait)
+        confirmed = confirm_harm(lambda: session.client.plan_rename(kind, name, new), yes=yes)
+        result = session.client.rename(kind, name, new, why=reason, store=if_revision)
+        print_change(session, result, wait, confirmed=confirmed)
 
 
 def rollback(
@@ -192,6 +213,7 @@ def rollback(
     if_revision: IfRevision = None,
     reason: Reason = "",
     wait: AllNodes = False,
+    yes: Yes = False,
 ) -> None:
     """Restore the configuration as it was at a revision, except overrides and tokens.
 
@@ -200,7 +222,9 @@ def rollback(
     if dry_run:
         print_plan(session, session.client.plan_rollback(revision))
     else:
-        print_change(session, session.client.rollback(revision, why=reason, expected=if_revision), wait)
+        confirmed = confirm_harm(lambda: session.client.plan_rollback(revision), yes=yes)
+        result = session.client.rollback(revision, why=reason, expected=if_revision)
+        print_change(session, result, wait, confirmed=confirmed)
 
 
 def undo(
@@ -210,6 +234,7 @@ def undo(
     if_revision: IfRevision = None,
     reason: Reason = "",
     wait: AllNodes = False,
+    yes: Yes = False,
 ) -> None:
     """Undo the changes of one revision. Later changes stay; if they conflict with this, nothing is changed.
 
@@ -224,4 +249,6 @@ def undo(
     if dry_run:
         print_plan(session, session.client.plan_undo(revision))
     else:
-        print_change(session, session.client.undo(revision, why=reason, expected=if_revision), wait)
+        confirmed = confirm_harm(lambda: session.client.plan_undo(revision), yes=yes)
+        result = session.client.undo(revision, why=reason, expected=if_revision)
+        print_change(session, result, wait, confirmed=confirmed)

@@ -10,6 +10,7 @@ import typer
 from rich.text import Text
 
 from trunkline.cli.errors import print_error
+from trunkline.cli.harm import print_harm, print_undo
 from trunkline.cli.output import MAX_ROWS, STYLES, Output, count, document_title, first_names, more, table
 from trunkline.cli.session import Session
 from trunkline.cli.traffic import render_loads
@@ -19,6 +20,7 @@ from trunkline.errors import Problem
 if TYPE_CHECKING:
     from trunkline.results.answers import AnswerChange
     from trunkline.results.documents import ApplyResult, DocumentChange, HistoryEntry, Plan, RecordedChange
+    from trunkline.results.harm import Harm
     from trunkline.results.nodes import Member
 
 SIGNS = {"created": "+", "changed": "~", "deleted": "-"}
@@ -38,15 +40,22 @@ Locate = Callable[[Sequence[Problem]], Iterable[Problem]]
 
 
 def print_change(
-    session: Session, result: ApplyResult, wait: bool, render: Callable[[ApplyResult], Output] | None = None
+    session: Session,
+    result: ApplyResult,
+    wait: bool,
+    render: Callable[[ApplyResult], Output] | None = None,
+    confirmed: Harm | None = None,
 ) -> None:
-    """Prints what a write changed. With `wait`, first waits until all reachable nodes use the change."""
+    """Prints what a write changed, and how to undo it. With `wait`, first waits until all reachable nodes use the
+    change. `confirmed` is the harm that the user has already seen."""
+    print_harm(result.harm, confirmed)
     if wait:
         is_override = {change.kind for change in result.documents} == {"override"}
         is_in_effect_everywhere = _wait_for_nodes(session, result.revision, is_override=is_override)
         result = session.client.replace(result, published=result.published or is_in_effect_everywhere)
     render = render or render_applied
     session.print(result, render(result))
+    print_undo(result)
 
 
 def render_applied(result: ApplyResult, locate: Locate = list) -> Output:
@@ -66,6 +75,7 @@ def effect_of(result: ApplyResult) -> str:
 
 def print_plan(session: Session, plan: Plan) -> None:
     """Prints the result of a dry run."""
+    print_harm(plan.harm)
     session.print(plan, render_plan(plan))
 
 

@@ -23,6 +23,7 @@ from trunkline.cli.addresses import (
 )
 from trunkline.cli.changes import render_moves
 from trunkline.cli.errors import print_error
+from trunkline.cli.harm import Yes, confirm_harm, print_harm
 from trunkline.cli.options import DryRun, read_duration
 from trunkline.cli.output import Output, first_names, format_time
 from trunkline.cli.schedule import At, Repeats, TimeZone, describe_schedule, read_schedule
@@ -54,6 +55,7 @@ def drain(
     dry_run: DryRun = False,
     wait: Annotated[bool, typer.Option("--wait", help="Return when they have expired from all caches.")] = False,
     alert: Annotated[bool, typer.Option("--alert", help="Send alerts about them during the drain.")] = False,
+    yes: Yes = False,
 ) -> None:
     """Take addresses out of the answers, now or later. Shows where their clients go, and when work can begin.
 
@@ -82,7 +84,7 @@ def drain(
     if dry_run:
         _print_dry_run(session, names, schedule)
         return
-    _print_preview(session, names, schedule)
+    _print_preview(session, names, schedule, yes=yes)
     if schedule:
         _plan_maintenance(session, names, schedule)
         return
@@ -98,22 +100,26 @@ def _print_dry_run(session: Session, names: Sequence[str], schedule: Maintenance
     preview = preview_drain(session.client, names, schedule)
     times = f" {describe_schedule(schedule)}" if schedule else ""
     summary = f"dry run: {title_of(names)} would be drained{times}; nothing was changed"
+    print_harm(preview.plan.harm)
     session.print(preview.plan, [*_render_preview(preview, schedule), summary])
 
 
-def _print_preview(session: Session, names: Sequence[str], schedule: Maintenance | None) -> None:
-    """Prints what the drain changes; with --json only its warnings. A drain does not depend on its preview."""
+def _print_preview(session: Session, names: Sequence[str], schedule: Maintenance | None, *, yes: bool) -> None:
+    """Prints what the drain changes, with --json only its warnings, and asks on a terminal if it does harm. A drain
+    does not depend on its preview."""
     try:
         preview = preview_drain(session.client, names, schedule)
     except NotReady as error:
         print_error(f"no preview: {error}")
         return
-    if not session.as_json:
+    if session.as_json:
+        overloads = [load.warning for load in preview.plan.traffic.addresses if load.warning]
+        for warning in (*preview.plan.warnings, *overloads):
+            print_error(f"warning: {warning}")
+    else:
         session.print(None, _render_preview(preview, schedule))
-        return
-    overloads = [load.warning for load in preview.plan.traffic.addresses if load.warning]
-    for warning in (*preview.plan.warnings, *overloads):
-        print_error(f"warning: {warning}")
+    confirmed = confirm_harm(lambda: preview.plan, yes=yes)
+    print_harm(preview.plan.harm, confirmed)
 
 
 def _render_preview(preview: DrainPreview, schedule: Maintenance | None) -> Output:

@@ -36,6 +36,9 @@ HAS_CHANGES = 10
 TEST_FAILED = 11
 """The exit code of a command that worked, but found something wrong."""
 
+NOT_CONFIRMED = 14
+"""The exit code if the user did not confirm a harmful change on a terminal."""
+
 
 @contextmanager
 def exit_codes() -> Iterator[None]:
@@ -55,10 +58,10 @@ def exit_code_of(error: errors.TrunklineError) -> int:
     return 1
 
 
-def print_error(text: str) -> None:
+def print_error(text: str, *, end: str = "\n", color: str | None = None) -> None:
     """Prints each line to standard error."""
-    for line in text.splitlines():
-        print(escape(line), file=sys.stderr)
+    for line in map(escape, text.splitlines()):
+        print(typer.style(line, fg=color, bold=True) if color else line, end=end, file=sys.stderr, flush=True)
 
 
 EXIT_CODES: Mapping[int, str] = {
@@ -76,6 +79,7 @@ EXIT_CODES: Mapping[int, str] = {
     11: "a test of a channel, zone, resolver or line table, or a drill, failed; compare: answers differ",
     12: "the token's role does not permit this",
     13: "compare: the other name server left queries unanswered",
+    14: "on a terminal: a change that takes names off the air was not confirmed",
 }
 """Every exit code, with its meaning."""
 

@@ -17,9 +17,9 @@ from trunkline.cli.options import Contains, Limit, Since, Until, read_period
 from trunkline.cli.session import Command, Session, create_group
 from trunkline.client import Client
 from trunkline.client.answer_groups import AnswerGroup, group_answers
-from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES
+from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES, plural_of
 from trunkline.errors import NotFound
-from trunkline.results.documents import HistoryEntry, RecordedChange
+from trunkline.results.documents import ChangeGroup, HistoryEntry, RecordedChange
 from trunkline.results.logs import LoggedAlert, LoggedDelivery, LoggedStatus, LoggedSwitch, LoggedTable
 
 Entry = TypeVar("Entry")
@@ -73,10 +73,21 @@ def key_in_history(client: Client, kind: str, key: str) -> str:
 def _render_writes(writes: Iterable[HistoryEntry], *, with_values: bool) -> output.Output:
     rows = output.table("revision", output.time_column("time"), "by", "changes", "reason")
     for write in writes:
-        texts = [_change(change, with_values=with_values) for change in write.changes]
+        texts = [Text(_group_text(group), "bold") for group in write.groups]
+        texts += [_change(change, with_values=with_values) for change in write.changes]
         texts += output.more(write.left_out)
         rows.add_row(str(write.revision), output.time_cell(write.at), write.by, Text("\n").join(texts), write.why)
     yield rows
+
+
+def _group_text(group: ChangeGroup) -> str:
+    """What a write did to many objects: `TTL → 30 on 120 access domains`."""
+    from trunkline.documents.differences import new_value_text  # slow to import
+
+    objects = f"{group.count:,} {plural_of(group.kind)}"
+    if not group.differences:
+        return f"{objects} {group.what}"
+    return f"{', '.join(map(new_value_text, group.differences))} on {objects}"
 
 
 def _change(change: RecordedChange, *, with_values: bool) -> Text:

@@ -12,6 +12,7 @@ from rich.text import Text
 
 from trunkline.cli.changes import render_applied
 from trunkline.cli.export import sections_to_yaml
+from trunkline.cli.harm import print_harm, print_undo
 from trunkline.cli.options import Reason
 from trunkline.cli.output import Output
 from trunkline.cli.session import Command, Session, create_group
@@ -45,6 +46,9 @@ def _command(model: type[Scenario]) -> Command:
             print(*steps, sections_to_yaml(result.documents), sep="\n", end="")
         else:
             session.print(result, _render(result))
+        if result.applied:
+            print_harm(result.applied.harm)
+            print_undo(result.applied)
 
     example = f"For example: trunkline scenario {model.command()} --dry-run"
     command.__doc__ = f"{_sentence(model.summary)}\n\n{inspect.getdoc(model)}\n\n{example}"

@@ -10,6 +10,7 @@ from rich.text import Text
 
 from trunkline.cli.addresses import Addresses, Pools, chosen_addresses, require_address, statuses_of
 from trunkline.cli.changes import effect_of, print_change, render_moves
+from trunkline.cli.harm import Yes, confirm_harm, print_harm
 from trunkline.cli.options import AllNodes, DryRun, Reason
 from trunkline.cli.output import Output
 from trunkline.cli.schedule import describe_schedule
@@ -34,6 +35,7 @@ def undrain(
     dry_run: DryRun = False,
     reason: Reason = "",
     wait: AllNodes = False,
+    yes: Yes = False,
 ) -> None:
     """Put addresses back: end their drain or forced state, so that health checks decide again.
 
@@ -47,6 +49,7 @@ def undrain(
         require_address(client, name)
     plan = client.plan_undrain(names, planned=planned, series=series)
     if dry_run:
+        print_harm(plan.harm)
         lines = [f"would end: {_subject(change)}" for change in plan.documents]
         session.print(plan, [*_render_preview(plan), *lines, "dry run: nothing was changed"])
         return
@@ -59,7 +62,8 @@ def undrain(
         yield f"revision {result.revision}: {effect_of(result)}"
         yield from _render_remaining(client, names, is_in_effect=result.published)
 
-    print_change(session, client.undrain(names, planned=planned, series=series, why=reason), wait, render)
+    confirmed = confirm_harm(lambda: plan, yes=yes)
+    print_change(session, client.undrain(names, planned=planned, series=series, why=reason), wait, render, confirmed)
 
 
 def _render_preview(plan: Plan) -> Output:

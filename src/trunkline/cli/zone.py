@@ -11,6 +11,7 @@ from rich.text import Text
 
 from trunkline.cli.changes import print_change
 from trunkline.cli.errors import TEST_FAILED
+from trunkline.cli.harm import Yes, confirm_harm
 from trunkline.cli.kinds import names_of
 from trunkline.cli.options import Reason
 from trunkline.cli.output import Output, format_time, grid, table
@@ -194,12 +195,15 @@ def delete_dynamic(
     name: Annotated[str, typer.Argument(help="The full name of the records.")],
     type_: Annotated[str, typer.Argument(metavar="[TYPE]", help="Only those of this type, such as TXT.")] = "",
     reason: Reason = "",
+    yes: Yes = False,
 ) -> None:
     """Delete records that a tool wrote by dynamic updates and has forgotten. `trunkline show zone` lists them.
 
     For example: trunkline zone delete-dynamic _acme-challenge.www.example.com TXT
     """
-    print_change(session, session.client.delete_dynamic_records(name, type_, why=reason), wait=False)
+    confirmed = confirm_harm(lambda: session.client.plan_dynamic_deletion(name, type_), yes=yes)
+    result = session.client.delete_dynamic_records(name, type_, why=reason)
+    print_change(session, result, wait=False, confirmed=confirmed)
 
 
 commands = create_group(

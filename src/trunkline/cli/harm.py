@@ -1,0 +1,87 @@
+"""Warns when a command takes names off the air, asks first on a terminal, and says how to undo a write.
+
+All of it goes to standard error, so that scripts read the same output whatever a change does.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+from collections.abc import Callable
+from contextlib import suppress
+from typing import TYPE_CHECKING, Annotated
+
+import typer
+
+from trunkline.cli.errors import NOT_CONFIRMED, print_error
+from trunkline.cli.output import display_key
+from trunkline.errors import NotFound, NotReady
+
+if TYPE_CHECKING:
+    from trunkline.results.documents import ApplyResult, Plan
+    from trunkline.results.harm import Harm
+
+MAX_EXAMPLES = 3
+
+Yes = Annotated[
+    bool, typer.Option("--yes", "-y", help="Do not ask, even if names stop resolving or lose their last server.")
+]
+
+
+def confirm_harm(make_plan: Callable[[], Plan], *, yes: bool) -> Harm | None:
+    """On a terminal, plans the change, and asks if it does harm. Returns the harm that the user has agreed to.
+
+    Ends the command if the user does not agree. A change that cannot be planned is left to the write, which either
+    works without a plan, or fails with a better message.
+    """
+    from trunkline.results.harm import confirms  # slow to import
+
+    if yes or not _is_interactive():
+        return None
+    try:
+        harm = make_plan().harm
+    except (NotFound, NotReady):
+        return None
+    if harm is None:
+        return None
+    print_harm(harm)
+    subject = "the name" if harm.count == 1 else "the number of names"
+    print_error(f"To continue, type {subject} ({harm.confirmation}): ", end="")
+    try:
+        typed = sys.stdin.readline()
+    except (KeyboardInterrupt, UnicodeDecodeError):
+        typed = ""
+    if not typed.endswith("\n"):
+        print(file=sys.stderr)
+    if not confirms(typed, harm.confirmation):
+        print_error("not confirmed: nothing was changed")
+        raise typer.Exit(NOT_CONFIRMED)
+    return harm
+
+
+def print_harm(harm: Harm | None, confirmed: Harm | None = None) -> None:
+    """Prints the warnings, unless the user has just agreed to harm of the same size."""
+    if harm is None or (confirmed and confirmed.count == harm.count):
+        return
+    color = "red" if sys.stderr.isatty() and not os.environ.get("NO_COLOR") else None
+    for group in harm.groups:
+        print_error(f"warning: {group.because}", color=color)
+        if group.count > 1:
+            examples = ", ".join(map(display_key, group.examples[:MAX_EXAMPLES]))
+            print_error(f"  such as {examples}")
+
+
+def print_undo(result: ApplyResult) -> None:
+    """Prints the command that undoes a write, if there is one."""
+    sys.stdout.flush()  # keeps the order of the lines if both outputs go to one file
+    if result.undoable:
+        print_error(f"to undo it: trunkline undo {result.revision}")
+
+
+def _is_interactive() -> bool:
+    """Whether a user sees the output and can answer. A background job would be stopped if it read the terminal."""
+    if not all(stream and stream.isatty() for stream in (sys.stdin, sys.stdout, sys.stderr)):
+        return False
+    with suppress(OSError):  # a terminal that does not control this process has no foreground
+        return os.tcgetpgrp(sys.stdin.fileno()) == os.getpgrp()
+    return True
