@@ -100,7 +100,7 @@ def test_a_pool_that_120_names_use_is_deleted_in_one_change(open_page: Open, cli
     button(page, "Delete …").click()
     button(page, "Preview").click()
     expect(preview(page, EN).locator(".warned summary")).to_contain_text("120 access domains: ")
-    expect(preview(page, EN).get_by_role("textbox")).to_be_in_viewport()
+    expect(preview(page, EN).get_by_label("Type 120 to confirm")).to_be_in_viewport()
     button(page, "Back").click()
     page.get_by_label("Pool in its place").click()
     type_into(page, "Pool in its place", "Telecom")
@@ -128,7 +128,7 @@ def test_names_are_filtered_sorted_and_selected_one_by_one(
         page.get_by_role("checkbox", name=f"Select {name}.example.com A").click()
     expect(page.get_by_text("2 selected")).to_be_visible()
     button(page, "Disable").evaluate("one => { one.click(); one.click() }")  # both before the preview opens
-    agree(page, EN)
+    agree(page, EN, "2")
     expect(page.get_by_text("Applied as revision")).to_be_visible()
     filters.get_by_role("combobox", name="State").click()
     page.get_by_role("option", name="Disabled").click()
@@ -160,7 +160,7 @@ def test_the_search_finds_what_rows_show_and_exactly_those_are_changed(
     page.get_by_role("checkbox", name=t("Select all {count}", count=2), exact=True).click()
     button(page, t("Disable")).click()
     expect(page.locator(".plan-fields")).to_have_text({"en": "enabled true → false", "zh": "启用 开 → 关"}[t.language])
-    agree(page, t)
+    agree(page, t, "2")
     expect(page.locator("tbody .chip")).to_contain_text([t("Disabled")] * 2)
     assert [status.name for status in client.statuses(DomainStatus, enabled=False)] == [
         "shop1.example.com",
@@ -177,7 +177,7 @@ def test_selected_names_that_have_left_the_list_are_not_changed(open_page: Open,
     client.delete("access_domain", "shop41.example.com/A")
     expect(page.get_by_text("1 selected")).to_be_visible()
     button(page, "Disable").click()
-    agree(page, EN)
+    agree(page, EN, "shop4.example.com")
     expect(page.get_by_text("Applied as revision")).to_be_visible()
     assert [status.name for status in client.statuses(DomainStatus, enabled=False)] == ["shop4.example.com"]
 

@@ -201,8 +201,8 @@ def test_a_drain_warns_of_names_that_have_no_other_server(
     client.apply([domain(f"{name}.example.com", ["Unicom"]) for name in "abc"])
     page = visit("/addresses")
     button(page, t("Drain {name}", name="server-unicom")).click()
-    warning = {"en": "3 access domains will have no available address: a.example", "zh": "3 个接入域名将没有可用地址"}
-    expect(page.locator(".warned")).to_contain_text(warning[t.language])
+    warning = {"en": "3 names will have no working server", "zh": "3 个域名将没有可用的服务器"}
+    expect(page.locator(".harm")).to_contain_text(warning[t.language])
     client.put(override("server-unicom", "drain"))
     assert console.tutorial.node.ask("192.0.2.99", "a.example.com") == {UNICOM}
     assert client.plan([override("server-unicom", "down")]).warnings == ()  # it is no news

@@ -38,7 +38,7 @@ def test_an_address_is_drained_in_one_dialog_and_restored_by_undo(open_page: Ope
     expect(card(page, "Addresses", "server-unicom")).to_contain_text("Draining")
     expect(card(page, "Lines", "China Unicom")).to_contain_text("127.1.1.1")
     assert console.tutorial.node.answers()["unicom"] == {"127.1.1.1"}
-    page.get_by_role("region", name="Draft").get_by_role("button", name="Undo").click()
+    page.get_by_role("button", name="Undo").click()
     expect(plan(page).get_by_role("row", name=re.compile("China Unicom"))).to_contain_text("127.1.1.1")
     assert console.tutorial.node.answers()["unicom"] == {"127.1.1.1"}
     agree(page)
@@ -71,14 +71,14 @@ def test_pools_are_reordered_by_keyboard_and_mouse(open_page: Open, client: Clie
     expect(in_order).to_have_text([re.compile(name) for name in ("^Global", "^Telecom", "^Mobile", "^Unicom")])
     draft.get_by_role("button", name="Review and apply").click()
     agree(page)
-    expect(draft).to_contain_text("Applied as revision")
+    expect(page.get_by_role("button", name="Undo")).to_be_focused()
     assert shares_of(client) == [
         (1, "Global", "default"),
         (2, "Telecom", "telecom"),
         (3, "Mobile", "mobile"),
         (4, "Unicom", "unicom"),
     ]
-    draft.get_by_role("button", name="Undo").click()
+    page.keyboard.press("Enter")
     expect(plan(page)).to_contain_text("Access domain gtm.example.com/A · changed")
     agree(page)
     expect(draft).to_be_hidden()
@@ -259,12 +259,12 @@ def test_names_are_never_interpreted_as_markup(open_page: Open, client: Client) 
 
 
 def test_an_access_domain_is_disabled_only_after_typing_its_name(open_page: Open, client: Client) -> None:
+    client.patch("zone", "example.com", {"records": [{"name": "@", "type": "NS", "data": "ns.example.org."}]})
     page = open_page(CANVAS)
     choose(page, "Access domain", "gtm.example.com").get_by_role("button", name="Disable").click()
-    dialog = page.get_by_role("alertdialog")
-    expect(dialog.get_by_role("button", name="Disable")).to_be_disabled()
-    dialog.get_by_label("Type gtm.example.com to confirm").fill("gtm.example.com")
-    dialog.get_by_role("button", name="Disable").click()
+    expect(plan(page).get_by_role("alert")).to_contain_text("gtm.example.com will stop resolving")
+    expect(plan(page).get_by_role("button", name="Apply")).to_be_disabled()
+    page.get_by_label("Type gtm.example.com to confirm").fill("gtm.example.com")
     agree(page)
     expect(card(page, "Access domain", "gtm.example.com")).to_contain_text("Disabled")
     assert client.get("access_domain", "gtm.example.com/A").body["enabled"] is False

@@ -118,7 +118,7 @@ def test_a_ttl_is_changed_with_three_clicks_and_input_survives_leaving_the_page(
     page.get_by_role("link", name="gtm.example.com").first.click()
     page.get_by_role("button", name="Edit", exact=True).click()
     page.get_by_label("TTL").fill("30")
-    expect(page.get_by_text("caches follow within 30 s")).to_be_visible()
+    expect(page.get_by_text("caches follow within 60 s at first, later within 30 s")).to_be_visible()
     page.reload()
     page.get_by_role("button", name="Edit", exact=True).click()
     expect(page.get_by_label("TTL")).to_have_value("30")

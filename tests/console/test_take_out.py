@@ -12,7 +12,7 @@ from tests.console.accessibility import findings
 from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
 from tests.console.steps import IS_AS_WIDE_AS_THE_WINDOW
-from tests.console.translated_steps import agree, button, in_both_languages
+from tests.console.translated_steps import agree, button, in_both_languages, type_to_confirm
 from tests.support.given import domain
 from tests.support.processes import MOBILE, UNICOM
 from tests.support.waiting import eventually
@@ -49,12 +49,12 @@ def test_repeated_work_on_two_servers_is_previewed_shown_skipped_and_ended(
     button(page, t("Drain …")).click()
     dialog = page.get_by_role("dialog", name=t("Drain {name}", name="server-unicom"))
     expect(dialog.locator(".changed-answers")).to_contain_text(f"server-mobile ({MOBILE})")
-    expect(dialog.locator(".warned")).to_have_count(0)
+    expect(dialog.locator(".warned, .harm")).to_have_count(0)
     select(page, dialog, t("Start"), t("Later"))
     select(page, dialog, t("Repeat"), t("Daily"))
     dialog.get_by_role("combobox", name=t("Further addresses")).fill("tele")
     page.get_by_role("option", name="server-telecom").click()
-    expect(dialog.locator(".warned")).to_contain_text("only.example.com")
+    expect(dialog.locator(".harm")).to_contain_text("only.example.com")
     dialog.get_by_role("heading", level=2).click()  # closes the list of addresses
     dialog.get_by_label(t("From"), exact=True).fill("2090-03-25T04:00")
     reason = dialog.get_by_label(t("Reason (visible to all users)"))
@@ -64,6 +64,8 @@ def test_repeated_work_on_two_servers_is_previewed_shown_skipped_and_ended(
     select(page, dialog, t("Duration"), t("{hours} h", hours=2))
     assert findings(page, ".dialog") == []
     reason.press("Enter")
+    type_to_confirm(page, t, "only.example.com")
+    page.keyboard.press("Enter")
     work = page.locator(".planned")
     expect(work).to_contain_text(f"2090-03-25 04:00 – 2090-03-25 06:00 · {t('Daily')} (Europe/Berlin) · backup")
     assert console.tutorial.node.answers()["unicom"] == {UNICOM}

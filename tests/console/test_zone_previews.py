@@ -11,7 +11,7 @@ from playwright.sync_api import expect
 from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
 from tests.console.steps import serious
-from tests.console.translated_steps import CLIENT, agree, button, in_both_languages, preview
+from tests.console.translated_steps import CLIENT, agree, button, in_both_languages, preview, toast
 from tests.support.given import address, override, pool, records, zone
 from trunkline.console.drafts.summary import past_change, planned_change
 from trunkline.console.i18n import Translator
@@ -35,7 +35,7 @@ def test_the_preview_of_a_zone_counts_changed_records_and_signatures(
     expect(plan).to_contain_text({"en": "All answers of example.com change", "zh": "全部应答都会变化"}[t.language])
     expect(plan).not_to_contain_text(t("No DNS answers change."))
     agree(page, t)
-    expect(page.get_by_text(t("Applied. DNS answers with the new records."))).to_be_visible()
+    expect(toast(page, t)).to_be_visible()
     assert console.tutorial.node.ask(CLIENT, "ns1.example.com") == {"127.0.0.2"}
 
 
@@ -61,8 +61,8 @@ def test_an_import_deletes_records_only_if_the_user_chooses_that(
     page.get_by_role("radio", name=t("Replace the zone")).click()
     button(page, t("Preview")).click()
     counts = {"en": "64 deleted, 3 added, 1 changed", "zh": "删除 64 个，新增 3 个，修改 1 个"}[t.language]
-    expect(preview(page, t)).to_have_text(re.compile(f"^{t('Preview changes')}{counts}"))
-    expect(preview(page, t).locator("strong")).to_be_in_viewport()
+    expect(preview(page, t)).to_have_text(re.compile(f"^{t('Preview changes')}.*64 .*{counts}"))
+    expect(preview(page, t).locator(".record-counts strong")).to_be_in_viewport()
     assert serious(page, "[role=dialog]") == []
     button(page, t("Back")).click()
     button(page, t("Discard")).click()
@@ -71,7 +71,7 @@ def test_an_import_deletes_records_only_if_the_user_chooses_that(
     button(page, t("Preview")).click()
     expect(preview(page, t).locator("strong")).to_have_text(re.split(", |，", counts, maxsplit=1)[1])
     agree(page, t)
-    expect(page.get_by_text(t("Applied. DNS answers with the new records."))).to_be_visible()
+    expect(toast(page, t)).to_be_visible()
     answers = [node.ask(CLIENT, f"{name}.example.net") for name in ("old63", "www", "a")]
     assert answers == [{"192.0.2.1"}, {"192.0.2.2"}, {"192.0.2.2"}]
 

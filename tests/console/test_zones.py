@@ -26,7 +26,7 @@ def apply(page: Page, zone: str = "example.com") -> None:
     expect(page.get_by_role("heading", name=f"zone {zone}")).to_be_visible()
     expect(page.get_by_label("Reason (saved in the history)")).to_be_focused()
     page.keyboard.press("Enter")
-    expect(page.get_by_text("Applied. DNS answers with the new records.")).to_be_visible()
+    expect(page.get_by_text("Applied as revision")).to_be_visible()
 
 
 def test_a_record_added_by_keyboard_is_refused_at_its_field_and_then_answered(
@@ -151,11 +151,14 @@ def test_a_zone_is_created_and_deleted_after_confirmation(open_page: Open, conso
     page.wait_for_url("**/zones/example.net")
     assert console.tutorial.node.ask("192.0.2.99", "ns1.example.net") == {"192.0.2.53"}
     page.get_by_role("button", name="Delete zone").click()
-    page.get_by_label("Type example.net to confirm").fill("example.net")
+    page.get_by_label("Type 2 to confirm").fill("2")  # the zone and its name server
     page.get_by_role("button", name="Delete", exact=True).click()
     page.wait_for_url("**/zones")
     expect(page.get_by_role("link", name="example.com")).to_be_visible()
     expect(page.get_by_role("link", name="example.net")).to_have_count(0)
+    page.get_by_role("button", name="Undo").click()
+    page.get_by_role("button", name="Apply").click()
+    expect(page.get_by_role("link", name="example.net")).to_be_visible()
 
 
 def test_records_of_dynamic_updates_are_shown_and_deleted(open_page: Open, console: TutorialConsole) -> None:

@@ -19,6 +19,16 @@ def preview(page: Page, t: Translator) -> Locator:
     return page.get_by_role("dialog", name=t("Preview changes"))
 
 
-def agree(page: Page, t: Translator) -> None:
+def toast(page: Page, t: Translator) -> Locator:
+    return page.get_by_role("region", name=t("Last change"))
+
+
+def type_to_confirm(page: Page, t: Translator, confirmation: str) -> None:
+    page.get_by_label(t("Type {name} to confirm", name=confirmation)).fill(confirmation)
+
+
+def agree(page: Page, t: Translator, confirmation: str = "") -> None:
+    if confirmation:
+        type_to_confirm(page, t, confirmation)
     button(preview(page, t), t("Apply")).click()
     expect(preview(page, t)).to_have_count(0)

@@ -30,6 +30,7 @@ from trunkline.console.pages import all_pages
 from trunkline.console.parts.formatting import OBJECT_PATHS, object_path
 from trunkline.console.parts.relative_time import DAY
 from trunkline.console.parts.widgets import Text
+from trunkline.console.previews.toast import UndoToast
 from trunkline.console.search_dialog import Match, find, matching_documents
 from trunkline.documents.role import Role
 from trunkline.errors import NotReady, TrunklineError, Unauthorized, Unreachable
@@ -148,6 +149,7 @@ def _add_page(page: Page, pages: tuple[Page, ...], feeds: Feeds) -> None:
             except TrunklineError as error:
                 Text("p", ctx.t.refusal(error), "refused")
                 _reload_when_ready(ctx, error)
+            UndoToast(ctx)
         add_prerendered_page()
 
 

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from datetime import datetime
 from itertools import product
 
-from trunkline.console.i18n import Translator
+from trunkline.console.i18n import KINDS, Translator
 from trunkline.console.labels.field_names import translated_change
 from trunkline.console.parts.formatting import document_title, domain_list, object_path, shorten_list
 from trunkline.console.parts.markup import Markup, html_tag, join_markup, span
@@ -24,11 +25,11 @@ from trunkline.console.parts.state import (
     state_of,
 )
 from trunkline.documents.contact_group import BAD
-from trunkline.documents.differences import body_changes, value_text
+from trunkline.documents.differences import body_changes, new_value_text, value_text
 from trunkline.documents.field_change import FieldChange
-from trunkline.documents.kind_names import SECTION_OF
+from trunkline.documents.kind_names import SECTION_OF, plural_of
 from trunkline.reasons.reason import Reason
-from trunkline.results.documents import HistoryEntry, RecordedChange
+from trunkline.results.documents import ChangeGroup, HistoryEntry, RecordedChange
 from trunkline.results.logs import ChangedAnswers, LoggedAlert, LoggedDelivery, LoggedMoment, LoggedStatus
 
 MAX_SHOWN = 3
@@ -155,7 +156,21 @@ def write(row: HistoryEntry, t: Translator) -> Markup:
     reason = span(t.change_reason(row.why), "name") if row.why else span(t("no reason given"), "quiet")
     author = span(f" · {row.by} · {t('Revision {n}', n=row.revision)}", "quiet")
     changes = [_change(t, change) for change in row.changes]
-    return _entry(t, row.at, WRITE, reason, author, *_first_lines(t, changes, row.left_out))
+    groups = [_text_line(_group_text(t, group), "change-group") for group in row.groups]
+    return _entry(t, row.at, WRITE, reason, author, *groups, *_first_lines(t, changes, row.left_out))
+
+
+def _group_text(t: Translator, group: ChangeGroup) -> str:
+    """What a write did to many objects: `TTL → 30 on 120 access domains`."""
+    kinds = plural_of(group.kind) if t.language == "en" else t(KINDS.get(group.kind, group.kind))
+    count = f"{group.count:,}"
+    if not group.differences:
+        return t("{count} {kinds} {what}", count=count, kinds=kinds, what=t(group.what))
+    texts = []
+    for difference in group.differences:
+        translated = translated_change(t, group.kind, difference)
+        texts.append(new_value_text(translated if difference.before else replace(translated, before=None)))
+    return t("{changes} on {count} {kinds}", changes=t(", ").join(texts), count=count, kinds=kinds)
 
 
 def _change(t: Translator, change: RecordedChange) -> Markup:

@@ -21,6 +21,7 @@ from trunkline.console.console_state import ConsoleState, D, DocumentId, stored_
 from trunkline.console.feed import Feed, Listener
 from trunkline.console.i18n import Translator, preferred_language, zone_of
 from trunkline.errors import TrunklineError
+from trunkline.results.documents import ApplyResult
 from trunkline.results.security import Holder
 
 P = ParamSpec("P")
@@ -88,6 +89,8 @@ class PageContext:
     """The parameters in the query string of the page's URL."""
     after_write: list[Callable[[], Awaitable[None]]] = field(default_factory=list)
     """Functions that each read and show one part of the page. All of them run after a write."""
+    on_written: list[Callable[[ApplyResult], None]] = field(default_factory=list)
+    """Functions that get the result of each write that this page makes."""
 
     @property
     def client(self) -> Client:
@@ -140,7 +143,13 @@ class PageContext:
         """Runs a method of the client that changes documents. Returns its result once this page shows the change."""
         result = await self.call(work, *args, **kwargs)
         await self.wait_for_revision(result.revision)
+        self._announce(result)
         return result
+
+    def _announce(self, result: object) -> None:
+        if isinstance(result, ApplyResult):
+            for listener in self.on_written:
+                listener(result)
 
     async def wait_for_revision(self, revision: int) -> None:
         """Returns when this page shows that revision of the documents, or after WRITE_TIMEOUT."""
@@ -151,11 +160,12 @@ class PageContext:
     async def try_call(self, work: Callable[P, Any], *args: P.args, **kwargs: P.kwargs) -> bool:
         """Runs a method of the client, and shows its error to the user. Returns whether it succeeded."""
         try:
-            await self.call(work, *args, **kwargs)
+            result = await self.call(work, *args, **kwargs)
         except TrunklineError as error:
             self.show_error(error)
             return False
         self.feed.refresh_now()
+        self._announce(result)
         return True
 
     def show_error(self, error: Exception) -> None:

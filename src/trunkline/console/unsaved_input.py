@@ -2,7 +2,11 @@
 
 from __future__ import annotations
 
-from nicegui import ui
+from nicegui import app, ui
+
+LAST_WRITE = "last_write"
+"""The name under which a page stores the revision that it offers to undo. The browser's storage carries it to the next
+page."""
 
 CONFIRM_LEAVING_SCRIPT = """<script>
   (() => {
@@ -51,6 +55,8 @@ FORGET_INPUT_SCRIPT = "forgetInput();"
 def leave_page(path: str | None = None) -> None:
     """Goes to another page, or reloads this one, without the prompt: the input was saved, or discarded on purpose."""
     ui.run_javascript(FORGET_INPUT_SCRIPT)
+    if revision := ui.context.client.storage.get(LAST_WRITE):
+        app.storage.user[LAST_WRITE] = revision
     if path is None:
         ui.navigate.reload()
     else:

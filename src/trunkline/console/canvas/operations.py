@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from inspect import isawaitable
 
@@ -24,7 +24,6 @@ from trunkline.console.forms.dialog import FormDialog, SavedForm
 from trunkline.console.forms.related import RelatedDocuments
 from trunkline.console.i18n import Translator
 from trunkline.console.labels.layout import NEW_LABELS, Values
-from trunkline.console.page import PageContext
 from trunkline.console.parts.data_table import Rows
 from trunkline.console.parts.formatting import display_name, kind_name, object_path
 from trunkline.console.parts.widgets import Text, dialog_result, on_page, titled_dialog
@@ -35,7 +34,6 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.document import Document
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.reference import MonitorReference
-from trunkline.results.documents import ApplyResult
 
 Action = Callable[[], object]
 
@@ -85,7 +83,7 @@ class OperationButtons:
             label = t("Disable") if document.enabled else t("Enable")
             actions[label] = partial(self._enable, id, not document.enabled)
         if self._can_override(id) and DocumentId(Override.kind, id.key) not in self._session.state.documents:
-            actions[t("Force up …")] = partial(self._write, force_up, id.key)
+            actions[t("Force up …")] = partial(force_up, self._session.ctx, id.key)
         owners = self._session.lists_with(self._domain, id) if self._domain else []
         # The document is moved in the first list that has other members too.
         owner = next((candidate for candidate in owners if len(members(candidate)) > 1), None)
@@ -105,32 +103,19 @@ class OperationButtons:
             return {}
         override = self._session.state.documents.get(DocumentId(Override.kind, id.key))
         if not isinstance(override, Override):
-            return {t("Drain …"): partial(self._write, drain_address, id.key)}
+            return {t("Drain …"): partial(drain_address, self._session.ctx, id.key)}
         label = t("Remove override") if override.state == "up" else t("Put back …")
         return {label: partial(put_back, self._session.ctx, id.key)}
 
     def _silence_action(self, name: str) -> dict[str, Action]:
         if DocumentId("silence", name) in self._session.state.documents:
-            return {self._t("End silence"): partial(self._write, end_silence, name)}
-        return {self._t("Silence …"): partial(self._write, silence_address, name)}
+            return {self._t("End silence"): partial(end_silence, self._session.ctx, name)}
+        return {self._t("Silence …"): partial(silence_address, self._session.ctx, name)}
 
     async def _enable(self, id: DocumentId, enabled: bool) -> None:
-        t = self._t
-        if id.kind == "access_domain" and not enabled:
-            warning = t(
-                "Until you enable it again, DNS answers with the zone's own records for this name, if there are any."
-            )
-            name, _, _ = id.key.partition("/")
-            if not await confirm_by_name(t, t("Disable {name}", name=id.key), warning, name, t("Disable")):
-                return
         if document := self._session.document(id):
             self._session.change_document(document.model_copy(update={"enabled": enabled}))
             await self._session.review()
-
-    async def _write(self, action: Callable[[PageContext, str], Awaitable[ApplyResult | None]], name: str) -> None:
-        """Runs an action on an address that writes at once, and offers to undo it."""
-        if applied := await action(self._session.ctx, name):
-            self._session.offer_undo(applied)
 
     def _move(self, owner: Document, id: DocumentId, steps: int) -> None:
         reordered = move_by(members(owner), id, steps)
@@ -247,11 +232,11 @@ class FormButtons:
         return FormDialog(session.ctx, session.state, kind, key, session.draft, label, defaults, can_apply=can_apply)
 
     def _add_to_draft(self, saved: SavedForm | None) -> None:
-        """Adds the changes of a saved form to the draft. If the form has written them itself, records that write."""
+        """Adds the changes of a saved form to the draft. If the form has written them itself, the draft ends."""
         if saved is None:
             return
         if saved.applied is not None:
-            self._session.replace_draft(Draft(), saved.applied)
+            self._session.replace_draft(Draft())
             return
         for change in saved.changes.changes.values():
             self._session.add_change(change)

@@ -1,4 +1,4 @@
-"""The bar that says what a page's draft changes, with the buttons that apply, discard and undo it."""
+"""The bar that says what a page's draft changes, with the buttons that apply and discard it."""
 
 from __future__ import annotations
 
@@ -12,10 +12,10 @@ from trunkline.console.parts.widgets import Text, named
 
 FOCUS_AFTER_DIALOG = (
     "const focus = (tries) => document.querySelector('.q-dialog') && tries"
-    " ? setTimeout(focus, 50, tries - 1) : getHtmlElement(%d)?.focus(); focus(40)"
+    " ? setTimeout(focus, 50, tries - 1) : document.querySelector('%s')?.focus(); focus(40)"
 )
-"""JavaScript that focuses the element with the id %d once all dialogs are closed, or after 2 seconds. It waits because
-a closing dialog returns the focus to the button that opened it, which may no longer exist."""
+"""JavaScript that focuses the element with the selector %s once all dialogs are closed, or after 2 seconds. It waits
+because a closing dialog returns the focus to the button that opened it, which may no longer exist."""
 
 Handler = Callable[[], object]
 
@@ -31,7 +31,6 @@ class DraftActions:
     discard: Handler
     keep_mine: Handler
     use_theirs: Handler | None = None
-    undo: Handler | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,18 +38,15 @@ class DraftStatus:
     """What the bar shows."""
 
     summary: str
-    """Describes the draft, or the last write."""
+    """Describes the draft."""
     conflict: str
     """Describes the conflicting changes of other users."""
     has_changes: bool
     is_outdated: bool
     """Whether the draft is based on a version that the node no longer has, so that it cannot be applied as it is."""
-    can_undo: bool = False
 
 
 class DraftBar:
-    """The bar is hidden while it has no text to show. `classes` are CSS classes for its element."""
-
     """The bar of a draft. It is hidden while it has no text to show. `classes` are CSS classes for its element."""
 
     def __init__(self, t: Translator, actions: DraftActions, classes: str = "") -> None:
@@ -63,7 +59,6 @@ class DraftBar:
                 self._keep_mine = ui.button(t("Keep my changes"), on_click=actions.keep_mine).props("flat")
                 self._use_theirs = ui.button(t("Use their version"), on_click=actions.use_theirs).props("flat")
                 self._discard = ui.button(t("Discard"), on_click=actions.discard).props("flat")
-                self._undo = ui.button(t("Undo"), icon="undo", on_click=actions.undo).props("flat")
                 self._review = ui.button(t("Review and apply"), on_click=actions.review)
 
     def show(self, status: DraftStatus) -> None:
@@ -74,11 +69,9 @@ class DraftBar:
         self._keep_mine.set_visibility(status.is_outdated)
         self._use_theirs.set_visibility(status.is_outdated and self._actions.use_theirs is not None)
         self._discard.set_visibility(status.has_changes)
-        self._undo.set_visibility(status.can_undo)
         self._review.set_visibility(status.has_changes and not status.is_outdated)
 
     def focus(self) -> None:
-        """Moves the keyboard focus to the next step: review or undo."""
-        button = self._review if self._review.visible else self._undo
-        if self._bar.visible and button.visible:
-            ui.run_javascript(FOCUS_AFTER_DIALOG % button.id)
+        """Moves the keyboard focus to the next step: the review of the draft, or else the undo of the last write."""
+        selector = f"#{self._review.html_id}" if self._bar.visible and self._review.visible else ".toast button"
+        self._bar.client.run_javascript(FOCUS_AFTER_DIALOG % selector)

@@ -46,10 +46,7 @@ async def review_edit(ctx: PageContext, selection: Selection, **changes: Json) -
     keys = [change.key for change in plan.documents if change.kind == "access_domain"]
     edit = {"keys": keys, **changes}
     applied = await confirm_plan(ctx.t, plan, lambda reason: ctx.write(ctx.client.edit_many, edit, why=reason))
-    if applied is None:
-        return None
-    ui.notify(ctx.t("Applied as revision {revision}.", revision=applied.revision), type="positive")
-    return True
+    return None if applied is None else True
 
 
 async def change_ttl(ctx: PageContext, selection: Selection) -> bool | None:

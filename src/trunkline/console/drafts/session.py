@@ -1,10 +1,9 @@
-"""The draft of an open page: editing, preview, writing and undo."""
+"""The draft of an open page: editing, preview and writing."""
 
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable, Collection
-from functools import partial
+from collections.abc import Callable, Collection
 
 from nicegui import ui
 
@@ -17,11 +16,10 @@ from trunkline.console.page import PageContext
 from trunkline.console.parts.formatting import object_path
 from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask
 from trunkline.console.previews.confirm import confirm_plan
-from trunkline.console.previews.undo import undo_revision
 from trunkline.documents.document import Document
 from trunkline.errors import Conflict
 from trunkline.reasons.reason import Reason
-from trunkline.results.documents import ApplyResult, ChangeKind
+from trunkline.results.documents import ApplyResult
 
 Update = Callable[[ConsoleState], None]
 """Updates a part of a page."""
@@ -40,15 +38,11 @@ class DraftSession:
         self._stored = StoredDraft(ctx, object_path(*id), lambda saved: self._show_draft(Draft.from_json(saved)))
         self.state = ConsoleState()
         self.draft = Draft.from_json(self._stored.read())
-        self.applied: ApplyResult | None = None
-        self._dialog = asyncio.Lock()
-        """Held by the operation whose dialog is open."""
-        self._pending: set[str] = set()
-        """The names of the operations that run, or that wait for their turn."""
+        self._is_reviewing = False
         self._is_writing = False
         """While the draft is being written, the page is not redrawn, because its buttons would act on the old draft."""
         self._page = ui.context.client
-        actions = DraftActions(self.review, self._discard, self._keep_mine, self._use_theirs, self.undo)
+        actions = DraftActions(self.review, self._discard, self._keep_mine, self._use_theirs)
         self._bar = DraftBar(ctx.t, actions)
         self.tasks: list[RefreshTask] = []
         """Tasks that read the page's other data. They run before the page is sent, and again with each new state."""
@@ -93,18 +87,10 @@ class DraftSession:
         self.replace_draft(self.draft.with_change(change))
         self._bar.focus()
 
-    def replace_draft(self, draft: Draft, applied: ApplyResult | None = None) -> None:
-        """Replaces the whole draft. `applied` is what was written just now; the user can undo it."""
-        # A write without changes returns the current revision, which may be another user's and must not be undone.
-        self.applied = applied if applied and _has_changes(applied) else None
+    def replace_draft(self, draft: Draft) -> None:
+        """Replaces the whole draft."""
         self._stored.save(draft.to_json())
         self._show_draft(draft)
-
-    def offer_undo(self, applied: ApplyResult) -> None:
-        """Offers to undo a write that bypassed the draft, unless the bar is needed to show a draft."""
-        if not self.draft.changes:
-            self.replace_draft(self.draft, applied)
-            self._bar.focus()
 
     def _show_draft(self, draft: Draft) -> None:
         """Shows a new draft, which may come from another tab of this browser."""
@@ -113,50 +99,27 @@ class DraftSession:
         self._updates.request()
 
     async def review(self) -> None:
-        """Shows a preview and applies the draft if the user agrees."""
-        await self._run("review", self._review)
-
-    async def undo(self) -> None:
-        """Undoes the revision that was applied last on this page, after a preview."""
-        if self.applied is not None:
-            await self._run("undo", partial(self._undo, self.applied.revision))
-
-    async def _run(self, name: str, operation: Callable[[], Awaitable[object]]) -> None:
-        """Runs an operation that has a dialog, after all earlier ones. A second click on the same button is ignored.
-
-        A different operation waits instead of being dropped: the page shows the result of a write before that write's
-        operation has ended, so the user may already click the next button.
-        """
-        if name in self._pending:
+        """Shows a preview and applies the draft if the user agrees. A second click is ignored meanwhile."""
+        if self._is_reviewing:
             return
-        self._pending.add(name)
+        self._is_reviewing = True
         try:
-            async with self._dialog:
-                with self._page:  # attach dialogs to the page, because the card with the button may no longer exist
-                    await operation()
+            with self._page:  # attach dialogs to the page, because the card with the button may no longer exist
+                plan = await self.ctx.call(self.ctx.client.plan, self.draft.documents())
+                await confirm_plan(self.ctx.t, plan, self._write)
         finally:
-            self._pending.remove(name)
+            self._is_reviewing = False
             self._bar.focus()
-
-    async def _review(self) -> None:
-        plan = await self.ctx.call(self.ctx.client.plan, self.draft.documents())
-        await confirm_plan(self.ctx.t, plan, self._write)
 
     async def _write(self, reason: str) -> None:
         written_draft = self.draft
         self._is_writing = True
         try:
-            applied = await apply_draft(self.ctx, written_draft, self.state, reason)
+            await apply_draft(self.ctx, written_draft, self.state, reason)
         finally:
             self._is_writing = False
             self._redraw()
-        added_meanwhile = self.draft.without_changes_of(written_draft)
-        self.replace_draft(added_meanwhile, applied=None if added_meanwhile.changes else applied)
-
-    async def _undo(self, revision: int) -> None:
-        if await undo_revision(self.ctx, revision):
-            self.applied = None
-            self._redraw()
+        self.replace_draft(self.draft.without_changes_of(written_draft))  # what was added meanwhile stays
 
     def _status(self) -> DraftStatus:
         conflicts = self.draft.conflicts(self.state)
@@ -165,13 +128,10 @@ class DraftSession:
             conflict=self._conflict_text(conflicts),
             has_changes=bool(self.draft.changes),
             is_outdated=bool(conflicts),
-            can_undo=self.applied is not None,
         )
 
     def _summary(self) -> str:
         t = self.ctx.t
-        if self.applied is not None:
-            return t("Applied as revision {revision}.", revision=self.applied.revision)
         changes = [planned_change(t, change.before, change.after) for change in self.draft.changes.values()]
         return t("Draft, not applied yet: {what}", what="; ".join(changes)) if changes else ""
 
@@ -197,10 +157,6 @@ class DraftSession:
 
 MAX_ATTEMPTS = 5
 """The maximum number of attempts to write a draft while other users keep writing other documents."""
-
-
-def _has_changes(result: ApplyResult) -> bool:
-    return any(change.what != ChangeKind.UNCHANGED for change in result.documents)
 
 
 async def apply_draft(ctx: PageContext, draft: Draft, state: ConsoleState, reason: str) -> ApplyResult:

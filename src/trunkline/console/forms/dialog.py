@@ -23,6 +23,7 @@ from trunkline.console.parts.fields import field_error
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text, dialog_result, titled_dialog
 from trunkline.console.previews.confirm import draw_answers, draw_consequences
+from trunkline.console.previews.harm import confirm_harm, draw_harm
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import KINDS
 from trunkline.errors import Conflict, NotFound, TrunklineError
@@ -217,6 +218,9 @@ class FormDialog:
         if not saved.changes.changes:  # the user has changed nothing
             self._close(saved)
             return
+        plan = await self._plan()  # health may have changed since the preview
+        if plan is None or not await confirm_harm(self._t, plan.harm, self._t("Save")):
+            return
         try:
             applied = await apply_draft(self._ctx, saved.changes, self._state, self._reason_input.value or "")
         except Conflict as error:
@@ -295,6 +299,7 @@ class Preview:
         self._box.clear()
         if plan is not None:
             with self._box:
+                draw_harm(self._t, plan.harm)
                 if plan.answers:
                     draw_answers(self._t, plan.answers)
                 draw_consequences(self._t, plan)

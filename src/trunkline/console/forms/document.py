@@ -61,5 +61,7 @@ async def delete_document(ctx: PageContext, kind: str, name: str, consequence: s
     """
     t = ctx.t
     fetched = await ctx.call(ctx.client.get, kind, name)
-    if await confirm_by_name(t, t("Delete {name}", name=name), consequence, name, t("Delete")):
+    plan = await ctx.call(ctx.client.plan_deletion, kind, name)
+    title = t("Delete {name}", name=name)
+    if await confirm_by_name(t, title, consequence, name, t("Delete"), plan if plan.harm else None):
         await ctx.try_call(ctx.client.delete, kind, name, expected=fetched.revision)

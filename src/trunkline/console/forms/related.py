@@ -98,6 +98,10 @@ class RelatedDocuments:
         """The document as the draft has it; None if it does not exist or has not been read."""
         return self.draft.document(self._state, id)
 
+    def stored(self, id: DocumentId) -> Document | None:
+        """The document as the node has it; None if it does not exist or has not been read."""
+        return self._state.documents.get(id)
+
     def names(self, kind: str) -> Mapping[str, str]:
         """Name → `detail_of` the document, for the documents of that kind that were read or created."""
         documents = self.draft.applied_to(self._state).documents.values()
@@ -198,19 +202,22 @@ def failover_time(kind: str, values: Values, related: RelatedDocuments) -> Reaso
     """How long a failover takes, as a sentence. None for pools, and while the content is incomplete or invalid."""
     try:
         document = parse_document(kind, {"name": "new", **without_hidden_flatten(values)})  # it may have no name yet
-        return _time_of(document, Config.of(_referenced(document, related)))
+        stored = related.stored(DocumentId.of(document))
+        return _time_of(document, Config.of(_referenced(document, related)), stored)
     except (DocumentError, KeyError):
         return None
 
 
-def _time_of(document: Document, config: Config) -> Reason | None:
+def _time_of(document: Document, config: Config, stored: Document | None) -> Reason | None:
     if isinstance(document, Monitor):
         return monitor_failover(document)
     if isinstance(document, Address):
         seconds = address_detection_time(document, config.monitors)
         return Reason("no_failover") if seconds is None else Reason("detected_within", seconds=seconds)
     if isinstance(document, AccessDomain) and document.pools:
-        return domain_failover(document, config)
+        return domain_failover(
+            document, config, stored.ttl if isinstance(stored, AccessDomain) and stored.enabled else 0
+        )
     return None
 
 

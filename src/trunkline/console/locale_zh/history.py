@@ -87,7 +87,6 @@ WORDS = {
     "The history does not show its content.": "变更历史不显示其内容。",
     "Field": "字段",
     "rollback to revision {n}": "回滚到配置版本 {n}",
-    "Rolled back to revision {n}.": "已回滚到配置版本 {n}。",
     "Override": "强制状态",
     "Maintenance": "维护",
     "Silence": "静默",

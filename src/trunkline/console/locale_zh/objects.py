@@ -61,8 +61,6 @@ WORDS = {
     "This access domain no longer uses it.": "此接入域名已不再使用该对象。",
     "Enable": "启用",
     "Disable": "停用",
-    "Disable {name}": "停用 {name}",
-    "Until you enable it again, DNS answers with the zone's own records for this name, if there are any.": "重新启用之前，DNS 只返回区域中该名称的普通记录（如有）。",
     "Drain …": "摘除…",
     "Drain {name}": "摘除 {name}",
     "DNS stops answering with it. Clients that know it already can use it until the TTL expires.": "DNS 应答将不再包含此地址；已缓存应答的客户端在 TTL 过期前仍可使用。",

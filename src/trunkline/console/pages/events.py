@@ -13,11 +13,12 @@ from typing import NamedTuple
 from nicegui import ui
 
 from trunkline.console.console_state import ConsoleState
+from trunkline.console.diagnostics.query_form import set_page_url
 from trunkline.console.page import Page, PageContext
 from trunkline.console.parts.data_table import Rows
 from trunkline.console.parts.markup import Markup, MarkupElement
 from trunkline.console.parts.refresh import RefreshTask
-from trunkline.console.parts.relative_time import parse_time, time_zone_name
+from trunkline.console.parts.relative_time import HOUR, local_time, parse_time, time_zone_name, utc_time
 from trunkline.console.parts.widgets import Text, row_button, search_input, section_links
 from trunkline.console.previews.confirm import confirm_write
 from trunkline.console.previews.undo import undo_revision
@@ -56,7 +57,7 @@ class _Listing(NamedTuple):
 
 
 async def build(ctx: PageContext) -> None:
-    """`?log=` selects the log, `?sought=` is a search text. New entries appear live."""
+    """`?log=` selects the log, `?sought=` is a search text, `?since=` and `?until=` are times. The list is live."""
     t = ctx.t
     log = ctx.query.get("log", "").replace("deliveries", "alerts")  # deliveries are shown with their alerts
     log = log if log in SECTIONS else ""
@@ -81,14 +82,22 @@ class _Timeline:
         with ui.element("section").classes("panel"):
             with ui.element("div").classes("event-filters").props("role=search"):
                 self._search = search_input(t("Search events"), self._restart, ctx.query.get("sought", ""))
-                self._time_inputs = [ui.input(label, on_change=self._restart) for label in (t("From"), t("Until"))]
-                for field in self._time_inputs:
-                    field.props("type=datetime-local stack-label step=1 debounce=100")
+                self._since = self._draw_time(t("From"), ctx.query.get("since", ""))
+                self._until = self._draw_time(t("Until"), ctx.query.get("until", ""))
+                ui.button(t("Last hour"), on_click=self._show_last_hour).props("flat no-wrap")
             self._status = Text("p", "", "quiet").props("aria-live=polite")
             self._rows = Rows[tuple[str, int], Row](ui.element("ol").classes("timeline"), self._draw)
             with ui.element("div").classes("row between"):
                 Text("span", t("Times are in {zone}.", zone=time_zone_name(t)), "quiet")
                 self._more = ui.button(t("Older events"), on_click=self._show_more).props("flat").set_visibility(False)
+
+    def _draw_time(self, label: str, time_in_url: str) -> ui.input:
+        field = ui.input(label, value=local_time(self._t, time_in_url), on_change=self._restart)
+        return field.props("type=datetime-local stack-label step=1 debounce=100")
+
+    def _show_last_hour(self) -> None:
+        self._since.value = local_time(self._t, utc_time(time.time() - HOUR))
+        self._until.value = ""
 
     async def follow(self) -> None:
         """Reads the first entries before the page is sent, and then follows changes. With a search text, the page is
@@ -106,6 +115,11 @@ class _Timeline:
         self._second_read = asyncio.get_running_loop().call_later(LOG_DELAY, self._refresh.request)
 
     def _restart(self) -> None:
+        """Reads the entries for the new inputs, and keeps these in the URL, so that users can share it."""
+        query = self._query()
+        times = {name: utc_time(at) for name, at in (("since", query.since), ("until", query.until)) if at is not None}
+        log = "" if self._logs == OVERVIEW else self._logs[0]
+        set_page_url("/events", {"log": log, "sought": query.text, **times})
         self._limit = BATCH_SIZE
         self._refresh.request()
 
@@ -114,7 +128,7 @@ class _Timeline:
         self._refresh.request()
 
     def _query(self) -> Query:
-        since, until = map(self._time, self._time_inputs)
+        since, until = map(self._time, (self._since, self._until))
         text = (self._search.value or "").strip()
         return Query(self._logs, text[:MAX_SEARCH_LENGTH], since, until)
 
@@ -185,8 +199,7 @@ class _Timeline:
         client = self._ctx.client
         plan = await self._ctx.call(client.plan_rollback, revision)
         reason = t("rollback to revision {n}", n=revision)
-        if await confirm_write(self._ctx, plan, client.rollback, revision, reason=reason, expected=plan.revision):
-            ui.notify(t("Rolled back to revision {n}.", n=revision), type="positive")
+        await confirm_write(self._ctx, plan, client.rollback, revision, reason=reason, expected=plan.revision)
 
 
 PAGE = Page("/events", "Events", "event_note", build, position=1)

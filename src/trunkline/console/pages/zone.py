@@ -295,7 +295,6 @@ class _ZonePage:
         if await confirm_write(self._ctx, plan, self._ctx.client.put, _zone_of(draft), expected=draft.revision):
             await self._reload()
             self._focus_first_button()
-            ui.notify(self._t("Applied. DNS answers with the new records."), type="positive")
 
     async def _export(self) -> None:
         text = await self._ctx.call(self._ctx.client.get_zone_file, self._draft.name)
@@ -324,7 +323,7 @@ class _ZonePage:
     async def _delete(self) -> None:
         t = self._t
         name = self._draft.name
-        warning = t("Its names no longer resolve. You can restore the zone from the history.")
+        warning = t("It is deleted immediately. You can restore it from the history.")
         plan = await self._ctx.call(self._ctx.client.plan_deletion, "zone", name)
         confirmed = await confirm_by_name(t, t("Delete zone"), warning, name, t("Delete"), plan)
         if confirmed and await self._ctx.try_call(self._ctx.client.delete, "zone", name, expected=self._draft.revision):

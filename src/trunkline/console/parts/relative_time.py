@@ -107,10 +107,10 @@ def local_time(t: Translator, text: str) -> str:
     """Converts a time in a URL to the value of an input. A time without a zone is in the user's time zone."""
     try:
         moment = datetime.fromisoformat(text)
-    except ValueError:
+        if moment.tzinfo:
+            moment = moment.astimezone(t.zone)
+    except (ValueError, OverflowError):
         return ""
-    if moment.tzinfo:
-        moment = moment.astimezone(t.zone)
     return f"{moment:%Y-%m-%dT%H:%M:%S}"
 
 

@@ -15,6 +15,7 @@ from trunkline.console.parts.formatting import document_title, domain_list, shor
 from trunkline.console.parts.markup import MarkupElement, icon, span
 from trunkline.console.parts.widgets import Text, dialog_buttons, dialog_result, titled_dialog
 from trunkline.console.previews.changes import draw_documents, draw_records
+from trunkline.console.previews.harm import draw_harm, guard_by_typing
 from trunkline.console.traffic import draw_changed_loads
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.errors import Problem
@@ -32,7 +33,8 @@ MAX_ANSWERS = 50
 
 
 async def confirm_plan(t: Translator, plan: Plan, write: Callable[[str], Awaitable[T]], reason: str = "") -> T | None:
-    """Shows a plan and asks for a reason, with `reason` as the default.
+    """Shows a plan and asks for a reason, with `reason` as the default. If the plan does harm, the user must also type
+    the number of names, or the only name.
 
     Calls `write` with the typed reason and returns its result, or returns None if the user goes back. If `write`
     raises, the next preview of these documents offers the typed reason again.
@@ -44,11 +46,21 @@ async def confirm_plan(t: Translator, plan: Plan, write: Callable[[str], Awaitab
     with titled_dialog(t("Preview changes"), "plan") as dialog:
         draw_plan(t, plan)
         reason_input = ui.input(t("Reason (saved in the history)"), value=suggested)
-        reason_input.props("autofocus autocomplete=off").classes("why")
-        back_button, _ = dialog_buttons(dialog, t("Back"), t("Apply"), lambda: dialog.submit(reason_input.value))
-        button_row = next(back_button.ancestors())
-        reason_input.move(button_row, target_index=0)  # so that the input stays in view with the buttons
-        reason_input.on("keydown.enter", lambda: dialog.submit(reason_input.value))
+        reason_input.props("autocomplete=off").classes("why")
+        _, apply_button = dialog_buttons(dialog, t("Back"), t("Apply"))
+
+        def apply() -> None:
+            dialog.submit(reason_input.value)
+
+        if plan.harm:
+            typed_input = guard_by_typing(t, plan.harm.confirmation, apply_button, apply)
+            typed_input.props(remove="autofocus")
+            reason_input.on("keydown.enter", lambda: typed_input.run_method("focus"))
+        else:
+            apply_button.on_click(apply)
+            reason_input.on("keydown.enter", apply)
+        button_row = next(apply_button.ancestors())
+        reason_input.props("autofocus").move(button_row, target_index=0)  # so that it stays in view with the buttons
     typed = await dialog_result(dialog)
     if typed is None:
         return None
@@ -91,22 +103,27 @@ async def confirm_by_name(
 ) -> bool:
     """Asks for confirmation of a dangerous action, and shows its plan if there is one.
 
-    Returns whether the user typed `name` and pressed the button labelled `action`.
+    Returns whether the user typed `name` and pressed the button labelled `action`. If the plan does harm, its
+    confirmation takes the place of `name`.
     """
+    harm = plan.harm if plan else None
     with titled_dialog(title, "plan", role="alertdialog") as dialog:
+        draw_harm(t, harm)
         ui.label(warning)
         if plan is not None:
-            draw_plan(t, plan)
-        name_input = (
-            ui.input(t("Type {name} to confirm", name=name)).props("autofocus autocomplete=off").classes("wide")
-        )
-        _, confirm = dialog_buttons(dialog, t("Cancel"), action, lambda: dialog.submit(True))
-        confirm.props("color=negative").bind_enabled_from(name_input, "value", backward=lambda value: value == name)
+            _draw_changes(t, plan)
+        _, button = dialog_buttons(dialog, t("Cancel"), action)
+        guard_by_typing(t, harm.confirmation if harm else name, button, lambda: dialog.submit(True))
     return bool(await dialog_result(dialog))
 
 
 def draw_plan(t: Translator, plan: Plan) -> None:
-    """Draws a plan of the API."""
+    """Draws a plan of the API, its harm first."""
+    draw_harm(t, plan.harm)
+    _draw_changes(t, plan)
+
+
+def _draw_changes(t: Translator, plan: Plan) -> None:
     draw_records(t, plan.zones)
     draw_documents(t, plan)
     if plan.answers or not plan.zones:
@@ -116,7 +133,8 @@ def draw_plan(t: Translator, plan: Plan) -> None:
 
 def draw_consequences(t: Translator, plan: Plan) -> None:
     """Draws the warnings of a plan, the traffic that it moves, and the answers that depend on new checks."""
-    _draw_problems(t, plan.warnings)
+    repeated_code = "left_without_address" if plan.harm else None  # `draw_harm` says more about it
+    _draw_problems(t, [warning for warning in plan.warnings if warning.reason.code != repeated_code])
     draw_changed_loads(t, plan.traffic)
     if later_answers := plan.answers_when_up:
         draw_answers(t, later_answers, t("Answers that change if the next checks of the changed servers succeed"))

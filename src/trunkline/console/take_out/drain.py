@@ -17,6 +17,7 @@ from trunkline.console.parts.formatting import shorten_list
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text
 from trunkline.console.previews.confirm import draw_answers, draw_consequences, draw_warning
+from trunkline.console.previews.harm import confirm_harm, draw_harm
 from trunkline.console.take_out.inputs import NO_END, draw_reason, durations, input_error, submit_on_enter
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.pool import Override
@@ -35,7 +36,7 @@ async def drain_address(ctx: PageContext, name: str) -> ApplyResult | None:
     t = ctx.t
     preview = await ctx.call(preview_drain, ctx.client, [name])
 
-    def draw(fields: Fields) -> Callable[[], Awaitable[ApplyResult]]:
+    def draw(fields: Fields) -> Callable[[], Awaitable[ApplyResult | None]]:
         return _DrainForm(ctx, name, fields, preview).write
 
     return await fill_in(ctx, t("Drain {name}", name=name), t("Drain"), draw, "plan")
@@ -49,6 +50,7 @@ class _DrainForm:
         self._ctx = ctx
         self._name = name
         self._fields = fields
+        self._harm = ui.element("div").classes("drain-harm")
         Text("p", t("DNS stops answering with it. Clients that know it already can use it until the TTL expires."))
         self._read_reason = draw_reason(t, fields)
         with ui.element("div").classes("drain-inputs"):
@@ -98,6 +100,7 @@ class _DrainForm:
         try:
             preview = await self._ctx.call(preview_drain, self._ctx.client, self._names, schedule)
         except TrunklineError as error:
+            self._harm.clear()
             self._preview.clear()
             self._fields.show_error(error)
             return
@@ -106,6 +109,8 @@ class _DrainForm:
 
     def _show_preview(self, preview: DrainPreview) -> None:
         t = self._ctx.t
+        with self._harm.clear():
+            draw_harm(t, preview.plan.harm)
         with self._preview.clear():
             if self._is_planned.value:
                 Text("p", t("The preview uses the present health and traffic."), "quiet")
@@ -114,12 +119,17 @@ class _DrainForm:
             draw_consequences(t, preview.plan)
             draw_answers(t, preview.plan.answers, servers=preview.plan.servers)
 
-    async def write(self) -> ApplyResult:
-        """Writes the drain or the maintenance of all chosen addresses in one revision. Raises TrunklineError."""
+    async def write(self) -> ApplyResult | None:
+        """Writes the drain or the maintenance of all chosen addresses in one revision. Returns None if it does harm,
+        and the user does not agree to that. Raises TrunklineError."""
         ctx = self._ctx
         reason = self._read_reason()
         document = self._read_maintenance(reason) if self._is_planned.value else self._read_override(reason)
         names = self._names
+        schedule = document if isinstance(document, Maintenance) else None
+        preview = await ctx.call(preview_drain, ctx.client, names, schedule)  # the one on the screen may be outdated
+        if not await confirm_harm(ctx.t, preview.plan.harm, ctx.t("Drain")):
+            return None
         if len(names) == 1 and isinstance(document, Override):
             return await ctx.write(ctx.client.put, document, why=reason, expected=0)
         stored = await ctx.call(ctx.client.list, document.kind)

@@ -14,7 +14,7 @@ from trunkline.console.page import PageContext
 from trunkline.console.parts.data_table import Cell, DataTable
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text, copy_button, panel, row_button
-from trunkline.console.previews.confirm import confirm_action
+from trunkline.console.previews.confirm import confirm_action, confirm_by_name
 from trunkline.console.zone.move import draw_move_check, draw_move_status
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import NotFound, TrunklineError
@@ -198,8 +198,13 @@ class DynamicRecords:
     async def _delete(self, name: str, type_: str) -> None:
         title = self._t("Delete {name}", name=f"{name} {type_}")
         warning = self._t("The tool that wrote the record may still need it.")
-        if await confirm_action(self._t, title, warning, self._t("Delete")):
-            full_name = absolute(name, self._zone)
+        full_name = absolute(name, self._zone)
+        plan = await self._ctx.call(self._ctx.client.plan_dynamic_deletion, full_name, type_)
+        if plan.harm:
+            is_confirmed = await confirm_by_name(self._t, title, warning, full_name, self._t("Delete"), plan)
+        else:
+            is_confirmed = await confirm_action(self._t, title, warning, self._t("Delete"))
+        if is_confirmed:
             await self._ctx.try_call(self._ctx.client.delete_dynamic_records, full_name, type_)
 
 

@@ -1,0 +1,10 @@
+"""The confirmation of harmful changes, undo, and summaries of changes, in Chinese."""
+
+WORDS = {
+    "Confirm the outage": "确认中断服务",
+    "Queries for plain records are not counted.": "普通记录的查询不计入统计。",
+    "Last change": "最近一次变更",
+    "Dismiss": "关闭提示",
+    "{changes} on {count} {kinds}": "{count} 个{kinds}：{changes}",
+    "{count} {kinds} {what}": "{count} 个{kinds}：{what}",
+}

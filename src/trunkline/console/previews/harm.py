@@ -1,0 +1,54 @@
+"""The red lines of a preview that say which names go off the air, and the typed confirmation."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from nicegui import ui
+
+from trunkline.console.i18n import Translator
+from trunkline.console.parts.markup import MarkupElement, html_tag, icon, span
+from trunkline.console.parts.widgets import dialog_buttons, dialog_result, titled_dialog
+from trunkline.results.harm import Harm, confirms
+
+MAX_EXAMPLES = 3
+
+
+def draw_harm(t: Translator, harm: Harm | None) -> None:
+    """Draws a line for each way in which names are harmed, with the most queried of them."""
+    for group in harm.groups if harm else ():
+        parts = [html_tag("strong", {}, t.reason(group.reason))]
+        if group.count > 1:
+            ellipsis = " …" if len(group.examples) > MAX_EXAMPLES else ""
+            parts.append(span(t(", ").join(group.examples[:MAX_EXAMPLES]) + ellipsis, "block"))
+        if group.rate is None:
+            parts.append(span(t("Queries for plain records are not counted."), "block"))
+        MarkupElement("div", icon("error"), html_tag("div", {}, *parts), classes="harm").props("role=alert")
+
+
+def guard_by_typing(t: Translator, expected: str, button: ui.button, confirm: Callable[[], object]) -> ui.input:
+    """Draws an input for `expected`, and returns it. The button, and Enter in the input, call `confirm` only after the
+    user has typed that."""
+    typed_input = ui.input(t("Type {name} to confirm", name=expected)).props("autofocus autocomplete=off")
+
+    def confirm_if_typed() -> None:
+        if confirms(typed_input.value, expected):
+            confirm()
+
+    button.props("color=negative").on_click(confirm_if_typed)
+    button.bind_enabled_from(typed_input, "value", backward=lambda typed: confirms(typed, expected))
+    typed_input.on("keydown.enter", confirm_if_typed)
+    button_row = next(button.ancestors())
+    typed_input.classes("why").move(button_row, target_index=0)  # so that the input stays in view with the buttons
+    return typed_input
+
+
+async def confirm_harm(t: Translator, harm: Harm | None, action: str) -> bool:
+    """Whether a form may write its change. Only if that does harm, a dialog asks, with a button labelled `action`."""
+    if harm is None:
+        return True
+    with titled_dialog(t("Confirm the outage"), "plan", role="alertdialog") as dialog:
+        draw_harm(t, harm)
+        _, button = dialog_buttons(dialog, t("Back"), action)
+        guard_by_typing(t, harm.confirmation, button, lambda: dialog.submit(True))
+    return bool(await dialog_result(dialog))
