@@ -46,6 +46,7 @@ def test_an_everyday_command_loads_no_slow_module(node: NodeProcess, typed: str)
     assert output
     assert "trunkline.client" in modules
     assert not modules & SLOW_MODULES
+    assert ("trunkline.results.status" in modules) == (typed == "show addresses")
 
 
 @pytest.mark.slow

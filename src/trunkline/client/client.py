@@ -118,17 +118,17 @@ class Client(DocumentClient):
             tuple[results.diagnostics.ProbeRow, ...], "GET", "/v1/probe", {"name": name, "type": type, "line": [*lines]}
         )
 
-    def status(self) -> results.status.NodeStatus:
+    def status(self) -> results.node_status.NodeStatus:
         """The status of the node."""
-        return self.read(results.status.NodeStatus, "GET", "/v1/status")
+        return self.read(results.node_status.NodeStatus, "GET", "/v1/status")
 
     def problems(self, *, limit: int = 100) -> results.problems.ProblemList:
         """Everything that is wrong now, the worst first, as Home and `trunkline status` show it."""
-        from trunkline.client.older_problems import problems_of_older_node  # slow to import
-
         try:
             return self.read(results.problems.ProblemList, "GET", "/v1/problems", {"limit": limit})
         except NotFound:
+            from trunkline.client.older_problems import problems_of_older_node  # slow to import
+
             status = self.status()
             incidents = self.incidents(limit=limit) if status.ready else results.answers.Incidents(0, ())
             return problems_of_older_node(status, incidents)

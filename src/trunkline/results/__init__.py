@@ -14,6 +14,7 @@ if TYPE_CHECKING:
     from trunkline.results import documents as documents
     from trunkline.results import line_table as line_table
     from trunkline.results import logs as logs
+    from trunkline.results import node_status as node_status
     from trunkline.results import nodes as nodes
     from trunkline.results import problems as problems
     from trunkline.results import security as security
