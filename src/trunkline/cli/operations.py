@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Annotated
+from typing import TYPE_CHECKING, Annotated
 
 import typer
 from rich.text import Text
@@ -12,9 +12,11 @@ from trunkline.cli.kinds import names_of
 from trunkline.cli.options import Reason
 from trunkline.cli.output import Output, format_seconds, format_time, grid, table
 from trunkline.cli.session import Session, create_group
-from trunkline.results.documents import Released, Rolled
-from trunkline.results.security import CookieStatus
-from trunkline.results.status import BrakeStatus
+
+if TYPE_CHECKING:
+    from trunkline.results.documents import Released, Rolled
+    from trunkline.results.security import CookieStatus
+    from trunkline.results.status import BrakeStatus
 
 
 def brake(
