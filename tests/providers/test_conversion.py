@@ -45,10 +45,21 @@ def test_an_unread_setting_is_listed_for_each_name_that_uses_its_object(conversi
     assert result.messages.startswith("3 names read: 1 answer the same, 2 differ")
 
 
-def test_a_value_that_may_be_a_secret_is_not_shown(conversion):
-    conversion.settings({"password": "hunter2", "login": {"api_token": "hunter2"}}, "a check")
+@pytest.mark.parametrize(
+    ("key", "value"),
+    [
+        ("password", "hunter2"),
+        ("login", {"api_token": "hunter2"}),
+        ("headers", ["X-Check: hunter2"]),
+        ("request", [{"name": "Authorization", "value": "hunter2"}]),
+        ("send", f"GET /{'a' * 40} HTTP/1.1\r\nAuthorization: Bearer {'a' * 40}hunter2"),
+        ("notify", "https://hooks.example.net/hunter2"),
+    ],
+)
+def test_a_value_that_may_be_a_secret_is_not_shown(conversion, key, value):
+    conversion.settings({key: value}, "a check")
     messages = finish(conversion).messages
-    assert "password (hidden), login (hidden)" in messages
+    assert f"not converted: {key} " in messages
     assert "hunter2" not in messages
 
 

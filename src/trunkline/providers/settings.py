@@ -13,7 +13,7 @@ from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any, Final, TypeVar, overload
 
-from trunkline.documents.reading.secret_values import CREDENTIAL_WORDS, HIDDEN
+from trunkline.documents.reading.secret_values import CREDENTIAL_WORDS, HIDDEN, is_secret, without_credentials
 
 T = TypeVar("T")
 
@@ -241,6 +241,11 @@ class Settings:
 
 def _excerpt(key: str, value: object) -> str:
     """The beginning of a value, unless it may be a secret: messages end up in tickets and logs."""
+    if isinstance(value, str):  # the excerpt leaves out the middle, which may be what shows that the end is secret
+        return HIDDEN if _seems_secret(key, value) else _EXCERPT.repr(without_credentials(value))
     excerpt = _EXCERPT.repr(value)
-    may_be_secret = CREDENTIAL_WORDS.search(key) or (isinstance(value, Mapping) and CREDENTIAL_WORDS.search(excerpt))
-    return HIDDEN if may_be_secret else excerpt
+    return HIDDEN if _seems_secret(key, excerpt) or "://" in excerpt else excerpt
+
+
+def _seems_secret(key: str, text: str) -> bool:
+    return is_secret([key]) or CREDENTIAL_WORDS.search(f"{key} {text}") is not None
