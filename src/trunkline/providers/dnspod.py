@@ -16,10 +16,12 @@ from trunkline.providers.by_line.sheets import is_table
 from trunkline.providers.by_line.steering import LineRecord
 from trunkline.providers.conversion import Conversion
 from trunkline.providers.export import ExportFile, Json, Provider, refused, responses
-from trunkline.providers.settings import ANY_VALUE, Settings
+from trunkline.providers.settings import ANY_VALUE, Settings, Unusable
 
 EXPORT = "tccli dnspod DescribeRecordList --Domain example.com --Limit 3000 > records.json"
 ALL_PAGES = "export the others with --Offset, and give all files"
+
+DEFAULT_LINE_ID = "0"
 
 ORDER_OF_LINES = (
     *("one search engine", "search", "cloud in a region", "carrier in a province", "province", "carrier in an area"),
@@ -98,6 +100,9 @@ class _Reader(RecordReader):
         if status := entry.settings.text("MonitorStatus", ""):
             difference = f"is checked by D-Monitor (now {status}), whose checks and spare servers are not in the export"
             self.conversion.differs(name, difference, "make it an access domain with a monitor, or it never fails over")
+        line_id = entry.settings.text("LineId", DEFAULT_LINE_ID)
+        if line_id != DEFAULT_LINE_ID and not entry.settings.text("Line", ""):
+            raise Unusable(f"it has the LineId {line_id}, but no Line", "export the records with all their fields")
         return super().read_record(name, entry)
 
     def find_lines(self, name: str, zone: str, line_name: str) -> tuple[str, ...]:

@@ -271,3 +271,17 @@ def test_a_line_that_is_turned_away_does_not_cost_the_others_their_answer(source
     result = from_records(source, f"www|A|{ONE}", f"www|A|0.0.0.0|{abroad}")
     assert result.answers(WWW) == always(ONE)
     assert "0.0.0.0 is left out" in listed(result)
+
+
+@both_sources
+@pytest.mark.parametrize(("weights", "is_listed"), [((1, 1), False), ((None, None), False), ((9, 1), True)])
+def test_different_weights_of_a_type_that_cannot_be_steered_are_listed(source, weights, is_listed):
+    records = [(f"www|TXT|text {number}", {"Weight": weight}) for number, weight in enumerate(weights)]
+    assert ("have weights" in listed(from_records(source, *records))) == is_listed
+
+
+def test_a_record_with_only_the_id_of_its_line_does_not_get_onto_the_default_line():
+    records = (f"www|A|{ONE}", {"Line": None, "LineId": "0"}), (f"www|A|{TWO}", {"Line": None, "LineId": "10=0"})
+    result = from_records("dnspod", *records)
+    assert result.answers(WWW) == always(ONE)
+    assert "LineId 10=0" in listed(result)

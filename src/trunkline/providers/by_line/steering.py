@@ -73,9 +73,11 @@ def _add_unsteered(name: str, type: str, records: Sequence[LineRecord], conversi
             "only A, AAAA and CNAME records can depend on the line, so choose records that suit all clients",
         )
     kept_records = [record for record in records if kept_line in record.lines]
-    conversion.record(
-        name, type, _lowest_ttl(name, type, records, conversion), [record.data for record in kept_records]
-    )
+    if len({record.weight for record in kept_records} - {None}) > 1:
+        difference = f"its {type} records have weights: every answer has all of them"
+        conversion.differs(name, difference, "only A, AAAA and CNAME records can have weights, so delete unused ones")
+    ttl = _lowest_ttl(name, type, records, conversion)
+    conversion.record(name, type, ttl, [record.data for record in kept_records])
 
 
 def _lowest_ttl(name: str, type: str, records: Sequence[LineRecord], conversion: Conversion) -> int | None:
