@@ -28,5 +28,9 @@ IN_ORDER = "load-balancing-mode global-availability"
 
 
 def import_f5(*objects):
-    """Of two objects with the same name, the later one counts."""
-    return imported("f5", {"bigip_gtm.conf": "".join(objects)}, ["example.com"])
+    """An object on one line replaces an earlier one with the same name."""
+    lines = {}
+    for number, line in enumerate("".join(objects).splitlines(keepends=True)):
+        is_object = line.startswith("gtm ") and line.rstrip().endswith("}")
+        lines[line.partition(" {")[0] if is_object else number] = line
+    return imported("f5", {"bigip_gtm.conf": "".join(lines.values())}, ["example.com"])

@@ -3,6 +3,7 @@
 import pytest
 
 from tests.providers.bigip_text import EAST, IN_ORDER, SERVERS, WEST, WWW, import_f5, pool, server, wide_ip
+from tests.providers.imported import imported
 from trunkline.errors import DocumentError
 
 BOTH = {frozenset([EAST]): 0.5, frozenset([WEST]): 0.5}
@@ -297,3 +298,10 @@ def test_an_object_that_cannot_be_converted_stops_no_other(text, subject):
 def test_a_wildcard_is_listed_if_another_wide_ip_hides_names_from_it(other, is_listed):
     result = import_f5(SERVERS, pool("p", "east"), wide_ip("p", name="*.shop.example.com"), wide_ip("p", name=other))
     assert list(result.differences) == (["*.shop.example.com"] if is_listed else [])
+
+
+@pytest.mark.parametrize(("members", "is_listed"), [("east west", False), ("west", True)])
+def test_an_object_with_two_different_definitions_is_listed(members, is_listed):
+    files = {"one.conf": STANDBY, "two.conf": pool("p", members, IN_ORDER)}
+    differences = imported("f5", files, ["example.com"]).differences
+    assert ("an earlier definition" in " ".join(differences.get(WWW, ()))) == is_listed

@@ -46,7 +46,7 @@ class Objects:
         self.conversion = conversion
         self._entries: dict[str, dict[tuple[str, str], Entry]] = defaultdict(dict)
         self._virtual_servers: dict[Entry, dict[str, Entry]] = {}
-        blocks = {_identity(stanza.header): stanza.block for stanza in stanzas}
+        blocks = _blocks(stanzas)
         for (kind, type, name), block in blocks.items():
             settings = _inherited(type, block, blocks) if kind == "monitor" else block
             entry = Entry(name, type, conversion.settings(settings, f"{TITLES.get(kind, kind)} {name}"))
@@ -148,6 +148,18 @@ def optional_text(settings: Settings, key: str) -> str:
     """A text; empty if it is missing or `none`."""
     value = settings.text(key, "")
     return "" if value == "none" else value
+
+
+def _blocks(stanzas: Iterable[Stanza]) -> dict[tuple[str, str, str], Block]:
+    """The last definition of each object. An earlier one that differs becomes a setting that nothing reads, so it is
+    listed for the names that use the object."""
+    blocks: dict[tuple[str, str, str], Block] = {}
+    for stanza in stanzas:
+        identity = _identity(stanza.header)
+        earlier = blocks.setdefault(identity, stanza.block)
+        if earlier != stanza.block:
+            blocks[identity] = stanza.block | {"an earlier definition": earlier}
+    return blocks
 
 
 def _identity(header: tuple[str, ...]) -> tuple[str, str, str]:
