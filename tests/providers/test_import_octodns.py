@@ -1,7 +1,9 @@
 """`trunkline import octodns`: each setting has octoDNS's meaning, or is listed."""
 
+from cProfile import Profile
 from io import StringIO
 from pathlib import Path
+from pstats import Stats
 
 import dns.name
 import dns.rdata
@@ -12,6 +14,8 @@ from octodns.zone import Zone
 
 from tests.providers.imported import imported
 from trunkline.errors import DocumentError
+from trunkline.providers.conversion import Seen
+from trunkline.providers.octodns.dynamic import convert
 
 WWW = "www.example.com"
 A = "{type: A, value: 192.0.2.1}"
@@ -34,6 +38,12 @@ def zone(text, **options):
 
 def ttl_of(result, label):
     return next(records.ttl for records in result.config.zones["example.com"].records if records.name == label)
+
+
+def count_calls(function):
+    with Profile() as profile:
+        function()
+    return Stats(profile).total_calls
 
 
 def dynamic(rule="geos: [EU]", more="", fallback="null"):
@@ -247,6 +257,7 @@ def test_the_configuration_gives_the_default_ttl_and_the_targets():
     [
         ("[files]", "[files, aws]", "the records of its source aws are missing"),
         ("targets:", "processors: [filter], targets:", "the processor filter"),
+        ("directory: .", "shared_filename: shared.yaml", "the records in shared.yaml are missing"),
         ("'*': {", "'*': {glob: '*.org.', ", "not under `zones`"),
     ],
 )
@@ -269,6 +280,37 @@ def test_a_zone_may_be_in_several_files(names, zones):
     result = imported("octodns", {names[0]: f"a.b: {A}", names[1]: f"www: {A}"}, zones)
     assert list(result.config.zones) == ["example.com"]
     assert [result.records(name, "A") for name in ("a.b.example.com", WWW)] == [{"192.0.2.1"}] * 2
+
+
+def test_a_shared_file_that_is_imported_with_the_zone_is_not_listed():
+    configuration = CONFIGURATION.replace("directory: .", "shared_filename: shared.yaml")
+    files = {"config.yaml": configuration, "zones/example.com.yaml": f"www: {A}", "zones/shared.yaml": f"mail: {A}"}
+    result = imported("octodns", files, ["example.com"])
+    assert result.records("mail.example.com", "A") == {"192.0.2.1"}
+    assert result.differences == {}
+
+
+def test_the_type_of_a_record_that_is_left_out_is_still_compared():
+    result = zone("www: {type: SSHFP, value: {algorithm: 1}}")
+    assert "left out" in result.differences[WWW][0]
+    assert Seen(WWW, "SSHFP") in result.result.conversion.seen
+
+
+def test_the_subnets_of_rules_are_not_compared_in_pairs():
+    rules = [{"pool": "a", "subnets": [f"10.{rule}.{number}.0/24" for number in range(200)]} for rule in (1, 2, 1)]
+    data = {"value": "192.0.2.1", "dynamic": {"pools": {"a": {"values": [{"value": "192.0.2.2"}]}}, "rules": rules}}
+    assert len(convert(WWW, data).unreachable) == 200
+    assert count_calls(lambda: convert(WWW, data)) < 600 * 200
+
+
+def test_the_work_grows_in_proportion_to_the_zones():
+    def calls(count):
+        entries = "".join(f"  z{number}.test.: {{sources: [files]}}\n" for number in range(count))
+        files = {f"z{number}.test.yaml": f"www: {A}" for number in range(count)}
+        return count_calls(lambda: imported("octodns", {"config.yaml": CONFIGURATION + entries} | files))
+
+    calls(1)  # fills the caches
+    assert calls(160) < 4.2 * calls(40)
 
 
 def test_a_record_of_a_parent_does_not_get_into_its_sub_zone():

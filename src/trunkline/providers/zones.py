@@ -76,20 +76,22 @@ class Zones:
             record_set["data"] = list(data)
             by_zone[zone].append(record_set)
         exported_zones = {self.zone_of(name) for name, _ in (*self.records, *self.steered)}
+        children: dict[str | None, list[str]] = defaultdict(list)
+        for zone in sorted(self.names):
+            children[self.zone_of(zone.partition(".")[2])].append(zone)
         for zone in sorted(self.names):
             if zone not in exported_zones or not self.conversion.has_whole_zones:
                 remedy = "if the node has this zone, delete it under `zones`, or `apply` removes its records"
                 self.conversion.note(zone, f"has no records in the export: {remedy}")
             record_sets = [*self._name_servers(zone, nameservers), *by_zone[zone]]
-            yield {"name": zone, "records": [*record_sets, *self._delegations(zone, nameservers)]}
+            record_sets += [self._delegation(zone, child, nameservers) for child in children[zone]]
+            yield {"name": zone, "records": record_sets}
 
-    def _delegations(self, zone: str, nameservers: Sequence[str]) -> Iterator[Body]:
-        """The NS records for the child zones that are imported together with a zone."""
-        for child in sorted(self.names):
-            if child.endswith(f".{zone}") and self.zone_of(child.partition(".")[2]) == zone:
-                exported = self.records.get((child, "NS"), RecordSet(None, {f"ns1.{child}.": None}))
-                data = [f"{server}." for server in nameservers] or list(exported.data)
-                yield {"name": child.removesuffix(f".{zone}"), "type": "NS", "data": data}
+    def _delegation(self, zone: str, child: str, nameservers: Sequence[str]) -> Body:
+        """The NS records for a child zone that is imported together with its parent."""
+        exported = self.records.get((child, "NS"), RecordSet(None, {f"ns1.{child}.": None}))
+        data = [f"{server}." for server in nameservers] or list(exported.data)
+        return {"name": child.removesuffix(f".{zone}"), "type": "NS", "data": data}
 
     def _name_servers(self, zone: str, nameservers: Sequence[str]) -> list[Body]:
         """The NS records that must be added at the apex."""

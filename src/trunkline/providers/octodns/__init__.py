@@ -22,11 +22,10 @@ from trunkline.providers.octodns.values import host_name, read_values
 from trunkline.providers.octodns.yaml_dialect import read_octodns_yaml
 from trunkline.providers.octodns.zone_files import (
     FILE_NAMES,
+    Configuration,
     ZoneOptions,
+    files_by_zone,
     is_configuration,
-    split_extensions,
-    zone_of_file,
-    zone_options,
 )
 from trunkline.providers.settings import ANY_VALUE, Settings, Unusable
 
@@ -54,28 +53,25 @@ def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
         for place, note in parsed.notes:
             conversion.note(place, note)
         if is_configuration(parsed.data):
-            configuration = parsed.data
+            configuration = Configuration(parsed.data)
         elif isinstance(parsed.data, dict) and not RESPONSE_KEYS.isdisjoint(parsed.data):
-            raise refused(
-                file, "not an octoDNS zone, but a provider's response", "name that provider in place of octodns"
-            )
+            remedy = "name that provider in place of octodns"
+            raise refused(file, "not an octoDNS zone, but a provider's response", remedy)
         elif isinstance(parsed.data, dict | None):
             contents[file] = parsed.data or {}
         else:
             raise refused(file, "not an octoDNS zone", FILE_NAMES)
     if not contents:
         raise refused(files[0], "it is the configuration of octoDNS", "name the files of the zones after it")
-    named_zones = sorted(conversion.zones)
-    zone_files = list(contents)
-    extensions = split_extensions(configuration) if configuration else []
-    zones = {file: zone_of_file(file, zone_files, named_zones, extensions) for file in zone_files}
-    conversion.zones.update(zones.values())
-    for zone in dict.fromkeys(zones.values()):
+    extensions = configuration.split_extensions if configuration else []
+    files_of_zones = files_by_zone(list(contents), sorted(conversion.zones), extensions)
+    conversion.zones.update(files_of_zones)
+    for zone, zone_files in files_of_zones.items():
         options = ZoneOptions()
         if configuration:
             with conversion.reading(zone, "the configuration of octoDNS"):
-                options = zone_options(zone, configuration, conversion)
-        _ZoneReader(zone, options, conversion).read([contents[file] for file in zone_files if zones[file] == zone])
+                options = configuration.options(zone, zone_files, conversion)
+        _ZoneReader(zone, options, conversion).read([contents[file] for file in zone_files])
 
 
 class _ZoneReader:
@@ -113,6 +109,7 @@ class _ZoneReader:
 
     def _add(self, name: str, type: str, record: Settings) -> None:
         conversion = self._conversion
+        conversion.saw(name, type)
         try:
             if not self._is_published(name, type, record.child("octodns")):
                 record.skip_all()
@@ -134,7 +131,6 @@ class _ZoneReader:
             return False  # a sub-zone of this import is delegated to its own name servers
         self._require_in_zone(name)
         if options.flag("ignored", False):
-            conversion.saw(name, type)
             difference = f"left out: the {type} record, which octoDNS ignores, so the provider may have other values"
             conversion.differs(name, difference, "copy them from the provider")
             return False

@@ -13,6 +13,7 @@ from ipaddress import IPv4Network, IPv6Network, ip_network
 from typing import Any
 
 Data = Mapping[str, Any]
+Network = IPv4Network | IPv6Network
 
 DEFAULT_LINE = "default"
 
@@ -129,7 +130,7 @@ def _first_pools(rules: Sequence[Data], record: DynamicRecord) -> dict[str | Sub
     geos in both programs.
     """
     first_pools: dict[str | Subnets, str] = {}
-    earlier_networks: list[IPv4Network | IPv6Network] = []
+    earlier_networks: dict[int, set[Network]] = {}
     earlier_geos: list[str] = []
     subdivisions: list[str] = []
     for number, rule in enumerate(rules, 1):
@@ -137,9 +138,10 @@ def _first_pools(rules: Sequence[Data], record: DynamicRecord) -> dict[str | Sub
             record.unreachable.append(f"rule {number}")
             continue
         networks = [ip_network(subnet) for subnet in rule.get("subnets") or ()]
-        hidden = [network for network in networks if _is_within(network, earlier_networks)]
+        hidden = dict.fromkeys(network for network in networks if _is_within(network, earlier_networks))
         record.unreachable += [f"{network} in rule {number}" for network in hidden]
-        earlier_networks += networks
+        for network in networks:
+            earlier_networks.setdefault(network.prefixlen, set()).add(network)
         if reachable := {str(network) for network in networks if network not in hidden}:
             first_pools[Subnets(tuple(sorted(reachable)))] = rule["pool"]
         geos = rule.get("geos") or ()
@@ -158,8 +160,9 @@ def _first_pools(rules: Sequence[Data], record: DynamicRecord) -> dict[str | Sub
     return first_pools
 
 
-def _is_within(network: Any, others: Sequence[IPv4Network | IPv6Network]) -> bool:
-    return any(network.version == other.version and network.subnet_of(other) for other in others)
+def _is_within(network: Network, others_by_length: Mapping[int, set[Network]]) -> bool:
+    lengths = [length for length in others_by_length if length <= network.prefixlen]
+    return any(network.supernet(new_prefix=length) in others_by_length[length] for length in lengths)
 
 
 def _lines_of(geo: str, losses: list[Loss], subdivisions: list[str]) -> tuple[str, ...]:

@@ -6,6 +6,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 from fnmatch import fnmatch
+from functools import cached_property
 from pathlib import Path
 from typing import Any
 
@@ -38,33 +39,38 @@ def is_configuration(data: Any) -> bool:
     return all(isinstance(section, dict) and "type" not in section for section in sections)
 
 
-def split_extensions(configuration: dict[str, Any]) -> list[str]:
-    """What the configuration appends to the name of a split zone to name its folder."""
-    providers = [provider for provider in configuration["providers"].values() if isinstance(provider, dict)]
-    extensions = [provider.get(key) for provider in providers for key in ("split_extension", "extension")]
-    return [extension for extension in extensions if extension and isinstance(extension, str)]
-
-
-def zone_of_file(
-    file: ExportFile, files: Sequence[ExportFile], named_zones: Sequence[str], extensions: Sequence[str]
-) -> str:
-    """The zone of one of the zone files. `named_zones` are those of --zone.
+def files_by_zone(
+    files: Sequence[ExportFile], named_zones: Sequence[str], extensions: Sequence[str]
+) -> dict[str, list[ExportFile]]:
+    """The files of each zone. `named_zones` are those of --zone.
 
     A split zone is a folder with a file for each name. The folder is called `example.com.`, or has one of the
     `extensions` in place of the final dot, or has a file `$example.com.yaml`.
     """
-    path = Path(file.name).absolute()
-    folder = path.parent.name
-    is_split = any(folder.startswith(f"{zone}.") for zone in named_zones)
-    if len(named_zones) == 1 and (len(files) == 1 or is_split or "." not in path.stem):
-        return named_zones[0]
-    written = folder if folder.endswith(".") and folder != ".." else path.stem
+    paths = [Path(file.name).absolute() for file in files]
+    zone_of_folder = {path.parent: path.stem.removeprefix("$") for path in paths if path.stem.startswith("$")}
+    only_zone = named_zones[0] if len(named_zones) == 1 else ""
+    by_zone: dict[str, list[ExportFile]] = {}
+    for file, path in zip(files, paths, strict=True):
+        folder = path.parent.name
+        if only_zone and (len(files) == 1 or folder.startswith(f"{only_zone}.") or "." not in path.stem):
+            zone = only_zone
+        else:
+            written = zone_of_folder.get(path.parent) or _zone_in_folder_name(folder, extensions) or path.stem
+            zone = _zone_name(file, written, named_zones)
+        by_zone.setdefault(zone, []).append(file)
+    return by_zone
+
+
+def _zone_in_folder_name(folder: str, extensions: Sequence[str]) -> str:
+    """Empty if the folder is not named like that of a split zone."""
     for extension in extensions:
         if folder.endswith(extension) and "." in folder.removesuffix(extension):
-            written = folder.removesuffix(extension)
-    for other in files:
-        if "$" in other.name and (other_path := Path(other.name).absolute()).parent == path.parent:
-            written = other_path.stem.removeprefix("$") if other_path.stem.startswith("$") else written
+            return folder.removesuffix(extension)
+    return folder if folder.endswith(".") and folder != ".." else ""
+
+
+def _zone_name(file: ExportFile, written: str, named_zones: Sequence[str]) -> str:
     try:
         zone = normalize_name(host_name(written))
     except ValueError as error:
@@ -74,43 +80,67 @@ def zone_of_file(
     return zone
 
 
-def zone_options(zone: str, configuration: dict[str, Any], conversion: Conversion) -> ZoneOptions:
-    """Reads the options of a zone, and lists whatever adds or changes records between its files and the provider.
+class Configuration:
+    """The configuration of octoDNS.
 
-    The settings have a ledger of their own: most concern the program, and those of providers are secret.
+    Its settings have a ledger of their own: most concern the program, and those of providers are secret.
     """
-    settings = Ledger().add(configuration, "the configuration of octoDNS")
-    entry = _entry_of(zone, settings.named_children("zones"))
-    manager = settings.child("manager")
-    for processor in (*manager.texts("processors"), *entry.texts("processors"), *manager.texts("post_processors")):
-        conversion.differs(zone, f"the processor {processor} may change its records, and is not run", DUMP)
-    if manager.peek("auto_arpa") and zone.endswith(".arpa"):
-        conversion.differs(zone, "the records that auto_arpa adds are missing", DUMP)
-    options = set()
-    for source_name in entry.texts("sources"):
-        source = settings.child("providers").child(source_name)
-        if not source.text("class").endswith("YamlProvider"):
-            conversion.differs(zone, f"the records of its source {source_name} are missing", DUMP)
-            continue
-        if shared_file := source.text("shared_filename", ""):
-            conversion.note(zone, f"it also has the records in {shared_file}: import that file with it, and --zone")
-        options.add((source.number("default_ttl", DEFAULT_TTL), source.flag("escaped_semicolons", True)))
-    if len(options) > 1:
-        conversion.differs(zone, "its sources differ in default_ttl or escaped_semicolons, but are read alike", DUMP)
-    default_ttl, escaped_semicolons = min(options, default=(DEFAULT_TTL, True))
-    return ZoneOptions(False, default_ttl, escaped_semicolons, entry.texts("targets"))
+
+    def __init__(self, data: dict[str, Any]) -> None:
+        self._settings = Ledger().add(data, "the configuration of octoDNS")
+
+    @property
+    def split_extensions(self) -> list[str]:
+        """What is appended to the name of a split zone to name its folder."""
+        providers = [provider for provider in self._settings.peek("providers").values() if isinstance(provider, dict)]
+        extensions = [provider.get(key) for provider in providers for key in ("split_extension", "extension")]
+        return [extension for extension in extensions if extension and isinstance(extension, str)]
+
+    def options(self, zone: str, files: Sequence[ExportFile], conversion: Conversion) -> ZoneOptions:
+        """Reads the options of a zone, and lists what adds or changes records between its `files` and the provider."""
+        entry = self._entry_of(zone)
+        manager = self._settings.child("manager")
+        processors = (*manager.texts("processors"), *entry.texts("processors"), *manager.texts("post_processors"))
+        for processor in processors:
+            conversion.differs(zone, f"the processor {processor} may change its records, and is not run", DUMP)
+        if manager.peek("auto_arpa") and zone.endswith(".arpa"):
+            conversion.differs(zone, "the records that auto_arpa adds are missing", DUMP)
+        options = set()
+        for source_name in entry.texts("sources"):
+            source = self._settings.child("providers").child(source_name)
+            if not source.text("class").endswith("YamlProvider"):
+                conversion.differs(zone, f"the records of its source {source_name} are missing", DUMP)
+                continue
+            shared_file = Path(source.text("shared_filename", "")).name
+            if shared_file and not any(Path(file.name).name == shared_file for file in files):
+                remedy = "import one zone at a time, with that file and --zone"
+                conversion.differs(zone, f"the records in {shared_file} are missing", remedy)
+            options.add((source.number("default_ttl", DEFAULT_TTL), source.flag("escaped_semicolons", True)))
+        if len(options) > 1:
+            difference = "its sources differ in default_ttl or escaped_semicolons, but are read alike"
+            conversion.differs(zone, difference, DUMP)
+        default_ttl, escaped_semicolons = min(options, default=(DEFAULT_TTL, True))
+        return ZoneOptions(False, default_ttl, escaped_semicolons, entry.texts("targets"))
+
+    @cached_property
+    def _entries(self) -> dict[str, Settings]:
+        """The entries under `zones` by their zones. The key of a pattern begins with `*`."""
+        entries = self._settings.named_children("zones")
+        return {key if key.startswith("*") else _without_dot(key): entry for key, entry in entries.items()}
+
+    def _entry_of(self, zone: str) -> Settings:
+        """The entry of a zone: its own, that of the zone whose alias it is, or the first whose pattern matches."""
+        if zone in self._entries:
+            entry = self._entries[zone]
+            return self._entries.get(_without_dot(entry.text("alias", zone)), entry)
+        for key, entry in self._entries.items():
+            if key.startswith("*") and _matches(f"{zone}.", entry):
+                return entry
+        raise Unusable("the zone is not under `zones`", "give the configuration that has this zone")
 
 
-def _entry_of(zone: str, entries: dict[str, Settings]) -> Settings:
-    """The entry of a zone: its own, that of the zone whose alias it is, or the first with a pattern that matches."""
-    by_name = {host_name(name).removesuffix("."): entry for name, entry in entries.items() if name[:1] != "*"}
-    if zone in by_name:
-        original = host_name(by_name[zone].text("alias", zone)).removesuffix(".")
-        return by_name.get(original, by_name[zone])
-    for name, entry in entries.items():
-        if name.startswith("*") and _matches(f"{zone}.", entry):
-            return entry
-    raise Unusable("the zone is not under `zones`", "give the configuration that has this zone")
+def _without_dot(zone: str) -> str:
+    return host_name(zone).removesuffix(".")
 
 
 def _matches(zone: str, entry: Settings) -> bool:
