@@ -5,7 +5,8 @@ from random import Random
 import pytest
 
 from trunkline.lines.catalogue import chain
-from trunkline.providers.places import assign_lines, continent_lines, line_of_country
+from trunkline.providers.octodns.dynamic import CONTINENT_LINES
+from trunkline.providers.places import CONTINENTS, assign_lines, continent_lines, line_of_country
 
 PLACES = [
     *["telecom", "unicom", "edu", "cn_telecom_huanan", "cn_unicom_beijing", "internal", "cn_region_huanan"],
@@ -50,3 +51,7 @@ def test_a_carrier_without_lines_for_provinces_is_a_conflict():
 def test_a_place_never_becomes_a_wider_line():
     assert continent_lines("AN") == ()
     assert [line_of_country(code) for code in ("AQ", "XX", "CN", "DE")] == [None, None, "internal", "os_euro_de"]
+
+
+def test_the_copy_of_the_continents_for_octodns_trunkline_is_the_same():
+    assert {code: lines for code, lines in CONTINENTS.items() if lines} == CONTINENT_LINES

@@ -9,12 +9,9 @@ from graphlib import CycleError, TopologicalSorter
 from math import gcd
 
 from trunkline.lines.catalogue import DEFAULT
-from trunkline.providers.answers import Body, Check, Group, Server, Steering
+from trunkline.providers.answers import MAX_TTL, MAX_WEIGHT, Body, Check, Group, Server, Steering
 from trunkline.providers.listing import Listing
 from trunkline.providers.naming import generated_name
-
-MAX_WEIGHT = 100
-MAX_TTL = 86_400
 
 MAX_SHARE_ERROR = 0.01
 """If rounding the weights changes a member's share of the answers by more than this, the name is listed."""

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from trunkline.documents.dns_name import normalize_hosted_name, with_parents
+from trunkline.documents.dns_name import normalize_hosted_name
 from trunkline.lines.catalogue import ancestors, catalogue
 from trunkline.providers.alibaba_gtm.convert import convert_gtm
 from trunkline.providers.alibaba_gtm.responses import NO_EFFECT as NO_EFFECT_IN_GTM
@@ -19,7 +19,7 @@ from trunkline.providers.by_line.pages import Pages
 from trunkline.providers.by_line.reader import RecordReader, ZoneEntry
 from trunkline.providers.by_line.sheets import is_table
 from trunkline.providers.by_line.steering import LineRecord
-from trunkline.providers.conversion import Conversion
+from trunkline.providers.conversion import Conversion, zone_of
 from trunkline.providers.export import ExportFile, Json, Provider, refused, responses
 from trunkline.providers.settings import ANY_VALUE, Settings, Unusable
 
@@ -71,11 +71,11 @@ class _Reader(RecordReader):
         self._custom_lines: dict[str, list[CustomLine]] = defaultdict(list)
         """By code, and by name."""
 
-    def take(self, file: ExportFile, settings: Settings, given_zones: Sequence[str]) -> None:
+    def take(self, file: ExportFile, settings: Settings, named_zones: Sequence[str]) -> None:
         """Keeps what a response about records, weights or custom lines has."""
         if "DomainRecords" in settings:
             entries = settings.child("DomainRecords").objects("Record")
-            self._take_records(_Page(file, entries, settings.number("TotalCount", 0)), given_zones)
+            self._take_records(_Page(file, entries, settings.number("TotalCount", 0)), named_zones)
         elif "SlbSubDomains" in settings:
             entries = settings.child("SlbSubDomains").objects("SlbSubDomain")
             self._switch_pages.append(_Page(file, entries, settings.number("TotalCount", 0)))
@@ -152,12 +152,12 @@ class _Reader(RecordReader):
             return record.weight_switch
         if switches:
             return switches.is_open and not switches.by_line
-        is_known = _zone_of(record.name, self.conversion.zones) in self._zones_with_switches
+        is_known = zone_of(record.name, self.conversion.zones) in self._zones_with_switches
         return False if is_known and record.type != "CNAME" else None
 
-    def _take_records(self, page: _Page, given_zones: Sequence[str]) -> None:
+    def _take_records(self, page: _Page, named_zones: Sequence[str]) -> None:
         by_zone: dict[str, list[Settings]] = defaultdict(list)
-        default_zone = given_zones[0] if len(given_zones) == 1 else ""
+        default_zone = named_zones[0] if len(named_zones) == 1 else ""
         for entry in page.entries:
             with self.conversion.reading_object(entry.label):
                 zone = entry.text("DomainName", default_zone)
@@ -183,7 +183,7 @@ class _Reader(RecordReader):
         lists: dict[str, Pages] = defaultdict(lambda: Pages("names with weights", ("SubDomain", "Type"), ALL_PAGES))
         for page in self._switch_pages:
             names = [str(entry.peek("SubDomain")).lower() for entry in page.entries]
-            lists[_zone_of(names[0], zones) if names else ""].add(*page)
+            lists[zone_of(names[0], zones) if names else ""].add(*page)
         empty_count = sum(not page.total and not page.entries for page in self._switch_pages)
         self._zones_with_switches = zones if len(zones - lists.keys()) <= empty_count else zones & lists.keys()
         for pages in lists.values():
@@ -202,24 +202,20 @@ class _Reader(RecordReader):
         self._switches[name, entry.text("Type", "A")] = _Switches(by_line, entry.flag("Open", False), entry)
 
 
-def _zone_of(name: str, zones: set[str]) -> str:
-    return next((parent for parent in with_parents(name) if parent in zones), "")
-
-
 def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
-    given_zones = sorted(conversion.zones)
+    named_zones = sorted(conversion.zones)
     reader = _Reader(conversion)
     gtm = Responses(conversion)
     entries: list[ZoneEntry] = []
     for file in files:
         if is_table(file):
-            entries += table_entries(file, reader, given_zones)
+            entries += table_entries(file, reader, named_zones)
             continue
         for _, response in responses([file]):
             settings = conversion.settings(response, file.name)
             with conversion.reading_object(file.name):
                 if any(key in settings for key in ("DomainRecords", "SlbSubDomains", "CustomLines", "IpSegmentList")):
-                    reader.take(file, settings, given_zones)
+                    reader.take(file, settings, named_zones)
                 elif not gtm.take(file, settings):
                     _refuse_other_response(file, response)
     entries += reader.entries()

@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
+from fractions import Fraction
+from math import lcm
 from typing import Any
 
 from trunkline.documents.endpoint import endpoint_type, normalize_endpoint
+from trunkline.documents.reference import Judgement
 from trunkline.lines.catalogue import DEFAULT
 
 Body = dict[str, Any]
@@ -15,6 +18,11 @@ Body = dict[str, Any]
 
 RECORD_TYPE_OF = {"IPv4": "A", "IPv6": "AAAA", "domain": "CNAME"}
 POOL_TYPE_OF = {"A": "IPv4", "AAAA": "IPv6"}
+ADDRESS_TYPES = tuple(POOL_TYPE_OF)
+
+MAX_WEIGHT = 100
+MAX_TTL = 86_400
+"""The limits of access domains and pools."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -128,6 +136,17 @@ def by_line(chains: Mapping[str, Sequence[Group]]) -> tuple[Group, ...]:
     for line, chain in chains.items():
         lines_by_chain.setdefault(tuple(dict.fromkeys(chain)), []).append(line)
     return tuple(replace(group, lines=tuple(lines)) for chain, lines in lines_by_chain.items() for group in chain)
+
+
+def whole_weights(shares: Collection[Fraction]) -> list[int]:
+    """Weights in the proportion of the shares."""
+    denominator = lcm(*(share.denominator for share in shares))
+    return [int(share * denominator) for share in shares]
+
+
+def checks_needed(judgement: Judgement, total: int) -> int:
+    """How many of `total` checks must succeed."""
+    return next(good for good in range(total + 1) if judgement.met(good, total))
 
 
 def normalize_server(server: Server) -> Server:

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Container, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from ipaddress import ip_address
 from typing import Any, NamedTuple
 
-from trunkline.documents.dns_name import normalize_name
+from trunkline.documents.dns_name import normalize_name, with_parents
 from trunkline.documents.endpoint import is_one_host, normalize_endpoint
 from trunkline.documents.ip_text import read_network
 from trunkline.documents.monitors.monitor import Monitor
@@ -239,6 +239,11 @@ class Conversion(Listing):
 def full_name(relative: str, zone: str) -> str:
     """The normalized name for `www` in a zone; `@` is the zone itself."""
     return normalize_name(zone if relative in ("@", "") else f"{relative}.{zone}")
+
+
+def zone_of(name: str, zones: Container[str]) -> str:
+    """The longest of the zones that contains a name; empty if none does."""
+    return next((parent for parent in with_parents(name) if parent in zones), "")
 
 
 def _is_placeholder(endpoint: str) -> bool:

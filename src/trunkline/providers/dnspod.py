@@ -176,17 +176,17 @@ def _kind_of_line(code: str) -> str:
 
 
 def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
-    given_zones = sorted(conversion.zones)
+    named_zones = sorted(conversion.zones)
     reader = _Reader(conversion)
     entries: list[ZoneEntry] = []
     for file in files:
         if is_table(file):
-            entries += table_entries(file, reader, given_zones)
+            entries += table_entries(file, reader, named_zones)
             continue
         for _, response in responses([file]):
             _refuse_other_response(file, response)
             with conversion.reading_object(file.name):
-                reader.take(file, zone_of_file(file, given_zones), response)
+                reader.take(file, zone_of_file(file, named_zones), response)
     entries += reader.entries()
     if not entries:
         raise refused(files[0], "the export has no records", f"add the output of {EXPORT}")

@@ -3,6 +3,14 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
+from typing import NamedTuple
+
+
+class Caveat(NamedTuple):
+    """A difference and its remedy, kept until it is known which names it concerns."""
+
+    difference: str
+    remedy: str
 
 
 @dataclass(slots=True)

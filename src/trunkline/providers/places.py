@@ -11,6 +11,7 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
 from functools import cache, lru_cache
 from typing import TypeVar
 
+from trunkline.documents.ip_text import IPNetwork
 from trunkline.lines.catalogue import (
     CARRIERS_WITH_AREAS,
     CARRIERS_WITH_PROVINCES,
@@ -47,6 +48,11 @@ def line_of_country(iso: str) -> str | None:
     """The line of a country by its ISO 3166 code; None if it has none of its own."""
     line = country_line(iso)
     return None if line == "oversea" else line
+
+
+def with_supernets(network: IPNetwork) -> list[IPNetwork]:
+    """The network itself and all that contain it, the narrowest first."""
+    return [network.supernet(new_prefix=length) for length in range(network.prefixlen, -1, -1)]
 
 
 def assign_lines(used_lines: Iterable[str], choose: Callable[[frozenset[str]], T]) -> tuple[dict[str, T], list[str]]:

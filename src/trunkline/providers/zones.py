@@ -11,9 +11,10 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
+from trunkline.documents.dns_name import with_parents
 from trunkline.documents.endpoint import endpoint_type, normalize_endpoint
 from trunkline.providers.answers import POOL_TYPE_OF, RECORD_TYPE_OF, Body, Group, Server, Steering
-from trunkline.providers.conversion import Conversion, RecordSet, Steered
+from trunkline.providers.conversion import Conversion, RecordSet, Steered, zone_of
 
 SECOND_LEVEL_LABELS = ("ac", "co", "com", "edu", "gov", "net", "org")
 """Below a country's top-level domain, these labels usually belong to the registry, as in com.cn."""
@@ -51,13 +52,9 @@ class Zones:
         zones._replace_cnames()
         return zones
 
-    def zone_of(self, name: str) -> str | None:
-        """The longest zone that contains a name."""
-        return next((suffix for suffix in _suffixes(name) if suffix in self.names), None)
-
     def require_zone(self, name: str) -> bool:
         """Whether the name is in one of the zones. It is listed if it is not."""
-        if self.zone_of(name):
+        if zone_of(name, self.names):
             return True
         remedy = f"add its zone, such as --zone {_likely_zone(name)}"
         self.conversion.differs(name, "left out, because it is in none of the zones", remedy)
@@ -65,9 +62,9 @@ class Zones:
 
     def bodies(self, nameservers: Sequence[str]) -> Iterator[Body]:
         """The zones as in a configuration file. `nameservers` replace the NS records of each."""
-        by_zone: dict[str | None, list[Body]] = defaultdict(list)
+        by_zone: dict[str, list[Body]] = defaultdict(list)
         for (name, type), (ttl, data) in self.records.items():
-            zone = self.zone_of(name) or ""
+            zone = zone_of(name, self.names)
             if name == zone and type == "NS" and nameservers:
                 continue
             record_set: Body = {"name": _name_in_zone(name, zone), "type": type}
@@ -75,10 +72,10 @@ class Zones:
                 record_set["ttl"] = ttl
             record_set["data"] = list(data)
             by_zone[zone].append(record_set)
-        exported_zones = {self.zone_of(name) for name, _ in (*self.records, *self.steered)}
-        children: dict[str | None, list[str]] = defaultdict(list)
+        exported_zones = {zone_of(name, self.names) for name, _ in (*self.records, *self.steered)}
+        children: dict[str, list[str]] = defaultdict(list)
         for zone in sorted(self.names):
-            children[self.zone_of(zone.partition(".")[2])].append(zone)
+            children[zone_of(zone.partition(".")[2], self.names)].append(zone)
         for zone in sorted(self.names):
             if zone not in exported_zones or not self.conversion.has_whole_zones:
                 remedy = "if the node has this zone, delete it under `zones`, or `apply` removes its records"
@@ -186,7 +183,7 @@ def _guess_zones(conversion: Conversion) -> set[str]:
     names = {name for name, _ in (*conversion.records, *conversion.steered)}
     names |= {body["name"] for body in conversion.objects.get("access_domains", ())}
     parents = {_likely_zone(name) for name in names}
-    zones = {zone for zone in parents if parents.isdisjoint(_suffixes(zone)[1:])}
+    zones = {zone for zone in parents if parents.isdisjoint(with_parents(zone)[1:])}
     for zone in zones:
         conversion.note(zone, "is assumed to be a zone, because the export names none: set the zones with --zone")
     return zones
@@ -198,9 +195,3 @@ def _likely_zone(name: str) -> str:
     labels = parent.split(".")
     is_of_registry = len(labels) == 2 and labels[0] in SECOND_LEVEL_LABELS and len(labels[1]) == len("cn")
     return name.removeprefix("*.") if len(labels) == 1 or is_of_registry else parent
-
-
-def _suffixes(name: str) -> Sequence[str]:
-    """The name itself, its parent, and so on."""
-    labels = name.split(".")
-    return [".".join(labels[index:]) for index in range(len(labels))]

@@ -78,7 +78,7 @@ def read_record_data(type_: RdataType, text: str, origin: dns.name.Name) -> dns.
 
 def text_record(type_: RdataType, strings: Iterable[str]) -> dns.rdata.Rdata:
     """A record of these strings, which may contain escapes. Strings above 255 bytes are split."""
-    pieces = [piece for string in strings for piece in _split_long_string(_unescape(string))]
+    pieces = [piece for string in strings for piece in split_long_string(_unescape(string))]
     if not pieces:
         raise ValueError(Reason("record_empty"))
     return _class_of(type_)(dns.rdataclass.IN, type_, pieces)  # type: ignore[call-arg]
@@ -168,7 +168,8 @@ def _unescaped_byte(escape: re.Match[bytes]) -> bytes:
     return bytes([int(code)])
 
 
-def _split_long_string(string: bytes) -> Iterator[bytes]:
+def split_long_string(string: bytes) -> Iterator[bytes]:
+    """A text in pieces that fit into the strings of a TXT record. An empty text is one empty string."""
     yield string[:MAX_STRING_LENGTH]
     for start in range(MAX_STRING_LENGTH, len(string), MAX_STRING_LENGTH):
         yield string[start : start + MAX_STRING_LENGTH]

@@ -19,7 +19,7 @@ from trunkline.providers.alibaba_gtm.responses import (
     Responses,
     entries_of,
 )
-from trunkline.providers.answers import POOL_TYPE_OF, Body
+from trunkline.providers.answers import MAX_TTL, MAX_WEIGHT, POOL_TYPE_OF, Body
 from trunkline.providers.by_line.line_names import built_in_line
 from trunkline.providers.conversion import Conversion
 from trunkline.providers.naming import generated_name
@@ -28,8 +28,6 @@ from trunkline.providers.settings import Settings, Unusable
 POLICIES = ("round_robin", "sequence", "weight", "source_nearest")
 SEQUENCE_MODES = ("preemptive", "non_preemptive", "nonPreemptive")
 JUDGEMENTS = tuple(judgement.value for judgement in Judgement)
-MAX_WEIGHT = 100
-MAX_TTL = 86_400
 
 
 class _Member(NamedTuple):

@@ -63,8 +63,8 @@ class _Row(NamedTuple):
     cells: dict[str, str]
 
 
-def table_entries(file: ExportFile, reader: RecordReader, given_zones: Sequence[str]) -> list[ZoneEntry]:
-    """The records in all sheets of a file. `given_zones` are those of --zone."""
+def table_entries(file: ExportFile, reader: RecordReader, named_zones: Sequence[str]) -> list[ZoneEntry]:
+    """The records in all sheets of a file. `named_zones` are those of --zone."""
     sheets = [sheet for sheet in read_sheets(file) if sheet.rows]
     tables = [sheet for sheet in sheets if any(map(_headings, sheet.rows.values()))]
     if not tables:
@@ -79,9 +79,9 @@ def table_entries(file: ExportFile, reader: RecordReader, given_zones: Sequence[
             )
             continue
         # The operator knows better than the title of a single sheet, which may be that of a renamed file.
-        title = "" if len(tables) == 1 and len(given_zones) == 1 else sheet.title
+        title = "" if len(tables) == 1 and len(named_zones) == 1 else sheet.title
         for label, fields, row in _rows(file, sheet, place, reader):
-            zone = row.pop("DomainName", "") or _zone_in_title(title, given_zones) or zone_of_file(file, given_zones)
+            zone = row.pop("DomainName", "") or _zone_in_title(title, named_zones) or zone_of_file(file, named_zones)
             with reader.conversion.reading_object(label):
                 zone = normalize_hosted_name(zone)
                 settings = reader.conversion.settings(_record(row, reader), label)
@@ -89,16 +89,16 @@ def table_entries(file: ExportFile, reader: RecordReader, given_zones: Sequence[
     return entries
 
 
-def zone_of_file(file: ExportFile, given_zones: Sequence[str]) -> str:
+def zone_of_file(file: ExportFile, named_zones: Sequence[str]) -> str:
     """The zone of a file that does not name it: the one of --zone, or of several the one that begins its name."""
-    if len(given_zones) == 1:
-        return given_zones[0]
-    if not given_zones:
+    if len(named_zones) == 1:
+        return named_zones[0]
+    if not named_zones:
         raise refused(file, "it does not say which zone it is", "name it: --zone example.com")
     file_name = PurePath(file.name).name.lower()
-    matches = [zone for zone in given_zones if _begins_with_zone(file_name, zone)]
+    matches = [zone for zone in named_zones if _begins_with_zone(file_name, zone)]
     if not matches:
-        remedy = f"begin its name with the zone, such as {given_zones[0]}.json, or import one zone at a time"
+        remedy = f"begin its name with the zone, such as {named_zones[0]}.json, or import one zone at a time"
         raise refused(file, "it does not say which of the zones it is", remedy)
     return max(matches, key=len)
 
@@ -108,11 +108,11 @@ def _begins_with_zone(file_name: str, zone: str) -> bool:
     return any(re.match(rf"{re.escape(spelling)}(?![a-z0-9])", file_name) for spelling in spellings)
 
 
-def _zone_in_title(title: str, given_zones: Sequence[str]) -> str:
+def _zone_in_title(title: str, named_zones: Sequence[str]) -> str:
     """The zone that the title of a sheet names; empty if it is no domain name."""
     if len(title) < MAX_TITLE_LENGTH:
         return title if _ZONE.fullmatch(title) else ""
-    return next((zone for zone in given_zones if zone.startswith(title.lower())), "")
+    return next((zone for zone in named_zones if zone.startswith(title.lower())), "")
 
 
 def _rows(file: ExportFile, sheet: Sheet, place: str, reader: RecordReader) -> Iterator[_Row]:

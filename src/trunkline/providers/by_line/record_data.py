@@ -7,10 +7,8 @@ import re
 import dns.exception
 import dns.tokenizer
 
+from trunkline.documents.zones.record_data import split_long_string
 from trunkline.providers.settings import Unusable
-
-MAX_STRING_LENGTH = 255
-"""The maximum number of bytes in one string of a TXT record (RFC 1035 section 3.3)."""
 
 TYPES_WITH_PRIORITY = ("MX", "HTTPS", "SVCB")
 """The types whose priority may be a field of its own."""
@@ -40,11 +38,7 @@ def _strings(value: str) -> list[bytes]:
     """
     is_quoted = _ONLY_QUOTED.fullmatch(value)
     texts = [_unescaped(text) for text in _QUOTED.findall(value)] if is_quoted else [value.encode()]
-    return [
-        text[start : start + MAX_STRING_LENGTH]
-        for text in texts
-        for start in range(0, len(text) or 1, MAX_STRING_LENGTH)
-    ]
+    return [string for text in texts for string in split_long_string(text)]
 
 
 def _unescaped(text: str) -> bytes:

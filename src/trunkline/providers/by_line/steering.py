@@ -8,11 +8,10 @@ from dataclasses import dataclass
 from typing import Protocol
 
 from trunkline.lines.catalogue import DEFAULT, catalogue
-from trunkline.providers.answers import Group, Server, Steering, by_line
+from trunkline.providers.answers import ADDRESS_TYPES, Group, Server, Steering, by_line
 from trunkline.providers.conversion import Conversion
 from trunkline.providers.places import assign_lines
 
-ADDRESS_TYPES = ("A", "AAAA")
 HOST_TYPES = ("ALIAS", "CNAME")
 STEERED_TYPES = (*ADDRESS_TYPES, *HOST_TYPES)
 """The record types that can depend on the line in trunkline."""

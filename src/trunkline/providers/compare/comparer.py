@@ -10,11 +10,12 @@ from typing import Literal
 
 from trunkline.client import Client
 from trunkline.errors import DocumentError, NotFound
+from trunkline.providers.answers import ADDRESS_TYPES
 from trunkline.providers.compare.draws import Draws, Finding, count_records
 from trunkline.providers.compare.exported import Exported
 from trunkline.providers.compare.other_server import OtherAnswer, OtherServer, Patience, Question, ServerAddress
 from trunkline.providers.compare.pace import Pace
-from trunkline.providers.compare.plan import ADDRESS_TYPES, Name, make_plan
+from trunkline.providers.compare.plan import Name, make_plan
 from trunkline.providers.compare.records import NODATA, NXDOMAIN, Answer, Record, is_negative
 from trunkline.providers.compare.result import RARE_SHARE, Comparison, Difference, TtlDifference, Unanswered
 from trunkline.providers.compare.shares import confidence

@@ -2,20 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from ipaddress import ip_network
 from pathlib import Path
 
 from trunkline.cli.zone_files import read_zone
-from trunkline.documents.dns_name import to_text, with_parents
+from trunkline.documents.dns_name import with_parents
 from trunkline.documents.reading.decode import decode
-from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError, Problem
 from trunkline.providers import providers
 from trunkline.providers.command import export_files, read_export
+from trunkline.providers.compare.plan import seen_in_zone
 from trunkline.providers.conversion import Seen
 from trunkline.providers.export import ExportFile
 from trunkline.reasons.reason import text
@@ -69,14 +69,10 @@ def _read(files: Sequence[ExportFile], source: str, zone: str) -> Exported:
     return Exported(in_zone, clients)
 
 
-def _zone_file(file: ExportFile, zone: str) -> Sequence[Seen]:
+def _zone_file(file: ExportFile, zone: str) -> Iterator[Seen]:
     document = read_zone(Path(file.name), zone, decode(file.data, keep_bytes=True).text).document
     assert isinstance(document, Zone)
-    return [
-        Seen(to_text(name), "ALIAS" if type == ALIAS else type.name)
-        for name, record_sets in document.contents.sets.items()
-        for type in record_sets
-    ]
+    return seen_in_zone(document)
 
 
 def _client_in(network: str) -> str:

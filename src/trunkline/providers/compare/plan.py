@@ -12,11 +12,11 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.dns_name import MAX_NAME_LENGTH, to_text, with_parents
 from trunkline.documents.zones.alias import ALIAS
+from trunkline.documents.zones.zone import Zone
 from trunkline.lines.catalogue import DEFAULT, canonical
+from trunkline.providers.answers import ADDRESS_TYPES
 from trunkline.providers.compare.draws import WEIGHTED_FACTOR
 from trunkline.providers.conversion import Seen
-
-ADDRESS_TYPES = ("A", "AAAA")
 
 USUAL_TYPES = (*ADDRESS_TYPES, "MX", "TXT", "SRV", "CAA", "HTTPS")
 """Every name is queried for these types. A CNAME record or a delegation shows in the answer to any of them."""
@@ -103,7 +103,7 @@ def make_plan(config: Config, zone: str, exported: Iterable[Seen] = ()) -> Plan:
     domains = [domain for domain in config.access_domains.values() if _is_in_zone(domain.name, zone, config)]
     of_export = [seen for seen in exported if _is_in_zone(seen.name, zone, config)]
     names: dict[str, Name] = {zone: Name(zone)}
-    for seen in (*_zone_records(config, zone), *_steered(domains, config), *of_export):
+    for seen in (*seen_in_zone(config.zones[zone]), *_steered(domains, config), *of_export):
         name = names.setdefault(seen.name, Name(seen.name))
         name.lines.add(canonical(seen.line))
         name.types.update(_compared_types(seen.type))
@@ -123,8 +123,9 @@ def _is_in_zone(name: str, zone: str, config: Config) -> bool:
     return config.zone_of(name) is config.zones[zone]
 
 
-def _zone_records(config: Config, zone: str) -> Iterator[Seen]:
-    for name, record_sets in config.zones[zone].contents.sets.items():
+def seen_in_zone(zone: Zone) -> Iterator[Seen]:
+    """The names and types of a zone's records."""
+    for name, record_sets in zone.contents.sets.items():
         for type in record_sets:
             yield Seen(to_text(name), "ALIAS" if type == ALIAS else dns.rdatatype.to_text(type))
 

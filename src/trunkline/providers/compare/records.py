@@ -12,10 +12,8 @@ import dns.rdatatype
 from dns.rdtypes.txtbase import TXTBase
 
 from trunkline.documents.endpoint import endpoint_type
-from trunkline.documents.zones.record_data import data_text
-
-MAX_STRING_LENGTH = 255
-"""The bytes in one string of a TXT record."""
+from trunkline.documents.zones.record_data import data_text, split_long_string
+from trunkline.providers.answers import RECORD_TYPE_OF
 
 
 class Record(NamedTuple):
@@ -28,9 +26,7 @@ class Record(NamedTuple):
     def of(cls, rdata: dns.rdata.Rdata) -> Record:
         """The record, without what clients ignore: the case of names, and how a text is split into strings."""
         if isinstance(rdata, TXTBase):
-            text = b"".join(rdata.strings)
-            starts = range(0, len(text) or 1, MAX_STRING_LENGTH)
-            rdata = rdata.replace(strings=[text[start : start + MAX_STRING_LENGTH] for start in starts])
+            rdata = rdata.replace(strings=list(split_long_string(b"".join(rdata.strings))))
         else:
             wire = rdata.to_digestable()
             rdata = dns.rdata.from_wire(rdata.rdclass, rdata.rdtype, wire, 0, len(wire))
@@ -58,8 +54,7 @@ def read_record(type: str, data: str) -> Record:
 
 def endpoint_record(endpoint: str) -> Record:
     """The record with which a node returns an IP address or a domain name."""
-    type = {"IPv4": "A", "IPv6": "AAAA", "domain": "CNAME"}[endpoint_type(endpoint)]
-    return read_record(type, endpoint)
+    return read_record(RECORD_TYPE_OF[endpoint_type(endpoint)], endpoint)
 
 
 def is_negative(records: Iterable[Record]) -> bool:

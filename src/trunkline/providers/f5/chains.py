@@ -10,9 +10,8 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from fractions import Fraction
 from itertools import zip_longest
-from math import lcm
 
-from trunkline.providers.answers import Group, Server
+from trunkline.providers.answers import Group, Server, whole_weights
 
 Chain = tuple[Group, ...]
 Draw = Sequence[tuple[int, Chain]]
@@ -111,8 +110,8 @@ def _merged_groups(groups: Sequence[tuple[int, Group]]) -> Group:
         for server in group.servers:
             unweighted = without_weight(server)
             shares[unweighted] = shares.get(unweighted, Fraction()) + Fraction(weight * server.weight, total)
-    scale = lcm(*(share.denominator for share in shares.values()))
-    servers = [replace(server, weight=int(share * scale)) for server, share in shares.items()]
+    weights = whole_weights(shares.values())
+    servers = [replace(server, weight=weight) for server, weight in zip(shares, weights, strict=True)]
     returns_all = all(group.policy == "round_robin" for _, group in groups)
     name = " + ".join(dict.fromkeys(group.name for _, group in groups))
     return group_of(servers, "round_robin" if returns_all else "weight", name)

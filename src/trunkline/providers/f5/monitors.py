@@ -10,7 +10,8 @@ from math import ceil
 from trunkline.providers.answers import Body, Check
 from trunkline.providers.conversion import Conversion
 from trunkline.providers.f5.destinations import Destination, port_number, read_destination
-from trunkline.providers.f5.objects import EXPORT_ALL, Caveat, Objects, is_on, optional_text, plain_name, without_folder
+from trunkline.providers.f5.objects import EXPORT_ALL, Objects, is_on, optional_text, plain_name, without_folder
+from trunkline.providers.listing import Caveat
 from trunkline.providers.settings import Settings, Unusable
 
 PROTOCOLS = {

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
-from typing import NamedTuple
 
 from trunkline.providers.conversion import Conversion
 from trunkline.providers.f5.syntax import RECORD_TYPES, Block, Stanza
@@ -14,13 +13,6 @@ from trunkline.providers.settings import Settings, Unusable
 TITLES = {"wideip": "wide IP", "datacenter": "data centre", "topology": "topology record"}
 
 EXPORT_ALL = "export all partitions, and import their files together"
-
-
-class Caveat(NamedTuple):
-    """What will differ for clients, and what the operator can do about it."""
-
-    text: str
-    remedy: str
 
 
 @dataclass(eq=False, slots=True)

@@ -12,10 +12,11 @@ from trunkline.lines.catalogue import DEFAULT
 from trunkline.providers.answers import POOL_TYPE_OF, Group, Server
 from trunkline.providers.f5.chains import Chain, group_of, without_repeats, without_weight
 from trunkline.providers.f5.destinations import read_address
-from trunkline.providers.f5.objects import Caveat, Entry, is_enabled, is_on, optional_text, plain_name, without_folder
+from trunkline.providers.f5.objects import Entry, is_enabled, is_on, optional_text, plain_name, without_folder
 from trunkline.providers.f5.selectors import Traits
 from trunkline.providers.f5.servers import Rule, Servers, skip_limits
 from trunkline.providers.f5.topology import traits_of_server
+from trunkline.providers.listing import Caveat
 from trunkline.providers.settings import Settings, Unusable
 
 DEFAULT_TTL = 30

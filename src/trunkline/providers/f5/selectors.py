@@ -10,18 +10,19 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from functools import cache
-from ipaddress import IPv4Network, IPv6Network, ip_network
+from ipaddress import ip_network
 from itertools import islice
 
+from trunkline.documents.ip_text import IPNetwork
 from trunkline.lines.catalogue import DEFAULT, read_rows
 from trunkline.providers.f5.destinations import without_route_domain
-from trunkline.providers.f5.objects import EXPORT_ALL, Caveat, Entry, Objects, plain_name, without_folder
+from trunkline.providers.f5.objects import EXPORT_ALL, Entry, Objects, plain_name, without_folder
 from trunkline.providers.f5.syntax import RECORD_TYPES
+from trunkline.providers.listing import Caveat
 from trunkline.providers.places import continent_lines, line_of_country
 from trunkline.providers.settings import Settings, Unusable
 
-Network = IPv4Network | IPv6Network
-Trait = str | tuple[str, str] | Network
+Trait = str | tuple[str, str] | IPNetwork
 """A line, the kind and name of an object, or a subnet."""
 Traits = frozenset[Trait]
 
@@ -38,7 +39,6 @@ CARRIERS = {
 NETCOM = {"cnc": "unicom", "beijingcnc": "cn_unicom_beijing", "shanghaicnc": "cn_unicom_shanghai"}
 """China Netcom has become a part of China Unicom, so these lines are wider than BIG-IP's lists."""
 
-CONTINENTS = ("AF", "AS", "EU", "NA", "OC", "SA")
 EVERYONE = ip_network("0.0.0.0/0")
 MAX_REGION_DEPTH = 20
 MAX_REGION_PARTS = 10_000
@@ -155,7 +155,7 @@ def _place(kind: str, value: str) -> Selector:
 
 def _lines(kind: str, value: str) -> list[str]:
     line = None
-    if kind == "continent" and value in CONTINENTS:
+    if kind == "continent":
         return list(continent_lines(value))
     if kind == "country":
         line = line_of_country(value.upper())

@@ -6,15 +6,16 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from trunkline.providers.answers import Check, Server
+from trunkline.documents.reference import Judgement
+from trunkline.providers.answers import Check, Server, checks_needed
 from trunkline.providers.f5.destinations import Destination, read_address, read_destination
 from trunkline.providers.f5.global_settings import GlobalSettings
 from trunkline.providers.f5.monitors import Monitor, read_monitor
-from trunkline.providers.f5.objects import Caveat, Entry, Objects, is_enabled, is_on, names_of_blocks, plain_name
+from trunkline.providers.f5.objects import Entry, Objects, is_enabled, is_on, names_of_blocks, plain_name
+from trunkline.providers.listing import Caveat
 from trunkline.providers.settings import Settings, Unusable
 
-SHARES = {"p30_ok": 30, "p50_ok": 50, "p70_ok": 70}
-"""The judgements between any_ok and all_ok, with the per cent of the checks that must succeed."""
+PARTIAL_JUDGEMENTS = [judgement for judgement in Judgement if judgement is not Judgement.ALL_OK]
 
 LIMITS = ("cpu-usage", "mem-avail", "max-bps", "max-connections", "max-pps")
 
@@ -209,6 +210,6 @@ def _combined(requirements: Sequence[Requirement]) -> tuple[tuple[Check, ...], s
     partial = {requirement for requirement in requirements if requirement.needed < len(requirement.checks)}
     may_fail = max(len(requirement.checks) - requirement.needed for requirement in partial)
     needed = max(len(checks) - may_fail, 1)
-    needed_by = {"any_ok": 1} | {judgement: -(-len(checks) * share // 100) for judgement, share in SHARES.items()}
+    needed_by = {judgement.value: checks_needed(judgement, len(checks)) for judgement in PARTIAL_JUDGEMENTS}
     judgement = min(needed_by, key=lambda name: abs(needed_by[name] - needed))
     return checks, judgement, not mandatory and len(partial) == 1 and needed_by[judgement] == needed

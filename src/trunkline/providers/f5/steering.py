@@ -9,10 +9,10 @@ from trunkline.documents.endpoint import endpoint_type
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.providers.answers import Group, Server, Steering, by_line
 from trunkline.providers.f5.chains import Chain, Draw, as_one_group, can_fail, merged, merges_exactly, without_repeats
-from trunkline.providers.f5.objects import Caveat
 from trunkline.providers.f5.pools import Pool
 from trunkline.providers.f5.selectors import Traits
 from trunkline.providers.f5.topology import Scores, Topology
+from trunkline.providers.listing import Caveat
 
 ALL_DOWN = {"noerror": "empty", "servfail": "servfail"}
 """The values of `all_down` for the response codes that have one."""

@@ -9,11 +9,13 @@ from functools import cache, lru_cache
 from ipaddress import ip_network
 from typing import NamedTuple, TypeVar
 
+from trunkline.documents.ip_text import IPNetwork
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.providers.f5.global_settings import GlobalSettings
-from trunkline.providers.f5.objects import Caveat, Entry, Objects
-from trunkline.providers.f5.selectors import Network, Selector, Selectors, Trait, Traits
-from trunkline.providers.places import assign_lines
+from trunkline.providers.f5.objects import Entry, Objects
+from trunkline.providers.f5.selectors import Selector, Selectors, Trait, Traits
+from trunkline.providers.listing import Caveat
+from trunkline.providers.places import assign_lines, with_supernets
 from trunkline.providers.settings import Settings, Unusable
 
 T = TypeVar("T", bound=Hashable)
@@ -46,7 +48,7 @@ class SubnetClass:
     """Subnets that the same selectors select. `traits` are those of any one of them."""
 
     label: str
-    networks: list[Network]
+    networks: list[IPNetwork]
     traits: Traits
     is_within_others: bool
     is_public: bool
@@ -185,13 +187,13 @@ class Scores:
 @lru_cache(4096)
 def traits_of_server(address: str, datacenter: str) -> Traits:
     """The traits of a member with an IP address."""
-    return frozenset({DEFAULT, ("datacenter", datacenter), *_supernets(ip_network(address))})
+    return frozenset({DEFAULT, ("datacenter", datacenter), *with_supernets(ip_network(address))})
 
 
 def _divide(selectors: Sequence[Selector]) -> list[SubnetClass]:
-    known = {trait for selector in selectors for trait in selector.traits if isinstance(trait, Network)}
+    known = {trait for selector in selectors for trait in selector.traits if isinstance(trait, IPNetwork)}
     lengths = {network.prefixlen for network in known}
-    classes: dict[tuple[Selector, ...], dict[Network, Traits]] = defaultdict(dict)
+    classes: dict[tuple[Selector, ...], dict[IPNetwork, Traits]] = defaultdict(dict)
     for network in sorted(known, key=lambda network: (network.version, network)):
         shorter = (length for length in lengths if length <= network.prefixlen)
         traits: Traits = frozenset(known.intersection(network.supernet(new_prefix=length) for length in shorter))
@@ -200,7 +202,7 @@ def _divide(selectors: Sequence[Selector]) -> list[SubnetClass]:
     return [_subnet_class(containing, traits_by_network) for containing, traits_by_network in classes.items()]
 
 
-def _subnet_class(selectors: Sequence[Selector], traits_by_network: dict[Network, Traits]) -> SubnetClass:
+def _subnet_class(selectors: Sequence[Selector], traits_by_network: dict[IPNetwork, Traits]) -> SubnetClass:
     networks = list(traits_by_network)
     label = next(selector.label for selector in selectors if networks[0] in selector.traits)
     is_within_others = any(not traits <= traits_by_network.keys() for traits in traits_by_network.values())
@@ -208,12 +210,8 @@ def _subnet_class(selectors: Sequence[Selector], traits_by_network: dict[Network
     return SubnetClass(label, networks, traits_by_network[networks[0]], is_within_others, is_public)
 
 
-def _supernets(network: Network) -> list[Network]:
-    return [network.supernet(new_prefix=length) for length in range(network.prefixlen + 1)]
-
-
 def _is_network(trait: Trait) -> bool:
-    return isinstance(trait, Network)
+    return isinstance(trait, IPNetwork)
 
 
 def _longest_match_rank(ldns: str, server: str) -> tuple[int, ...]:

@@ -10,7 +10,6 @@ from trunkline.providers.answers import POOL_TYPE_OF, Steering
 from trunkline.providers.f5.global_settings import read_failure_rcode
 from trunkline.providers.f5.objects import (
     EXPORT_ALL,
-    Caveat,
     Entry,
     is_enabled,
     is_on,
@@ -23,6 +22,7 @@ from trunkline.providers.f5.servers import Servers
 from trunkline.providers.f5.steering import WideIp
 from trunkline.providers.f5.syntax import RECORD_TYPES
 from trunkline.providers.f5.topology import Topology
+from trunkline.providers.listing import Caveat
 from trunkline.providers.settings import Settings, Unusable
 
 POOL_MODES = ("round-robin", "ratio", "random", "global-availability", "topology")
@@ -105,7 +105,7 @@ class WideIpReader:
             self.caveats += [*wide_ip.choice_caveats, *health_caveats]
         else:
             for caveat in health_caveats:
-                conversion.note("names with one address", caveat.text)
+                conversion.note("names with one address", caveat.difference)
         prefers_subnet = is_on(self.entry.settings, "topology-prefer-edns0-client-subnet")
         if steering.is_by_line and not (prefers_subnet or self.servers.global_settings.prefer_client_subnet):
             text = "BIG-IP locates the resolver; trunkline locates the client if the resolver sends a client subnet"

@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from trunkline.providers.conversion import BY_HAND, Conversion, full_name
+from trunkline.providers.conversion import BY_HAND, Conversion, full_name, zone_of
 from trunkline.providers.export import ExportFile, Provider, refused
 from trunkline.providers.octodns import route53_aliases
 from trunkline.providers.octodns.route53_aliases import Alias, Key, add_aliases, read_aliases
@@ -147,12 +147,9 @@ class _ZoneReader:
         return True
 
     def _require_in_zone(self, name: str) -> None:
-        suffix = name
-        while suffix and suffix != self._zone:
-            if suffix in self._conversion.zones:
-                cause = f"{self._zone} has it within its sub-zone {suffix}"
-                raise Unusable(cause, "import each of these zones by itself")
-            suffix = suffix.partition(".")[2]
+        zone = zone_of(name, self._conversion.zones)
+        if zone != self._zone:
+            raise Unusable(f"{self._zone} has it within its sub-zone {zone}", "import each of these zones by itself")
 
     def _ttl(self, name: str, record: Settings) -> int:
         cloudflare = record.child("octodns").child("cloudflare")

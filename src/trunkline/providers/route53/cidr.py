@@ -3,16 +3,16 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from ipaddress import IPv4Network, IPv6Network, ip_network
+from ipaddress import ip_network
 
+from trunkline.documents.ip_text import IPNetwork
 from trunkline.providers.conversion import Conversion
 from trunkline.providers.export import refused
+from trunkline.providers.places import with_supernets
 from trunkline.providers.route53.pages import EXPORT_BLOCKS, Page
 from trunkline.providers.settings import Unusable
-
-Network = IPv4Network | IPv6Network
 
 WITH_COLLECTION_ID = "--query \"{CollectionId: 'ID', CidrBlocks: CidrBlocks}\""
 
@@ -22,7 +22,7 @@ class Location:
     """Named networks. `inner` are the other locations of its collection that have a network within one of them."""
 
     name: str
-    networks: frozenset[Network]
+    networks: frozenset[IPNetwork]
     inner: frozenset[str]
 
 
@@ -31,13 +31,13 @@ class _Collection:
     """`id` is empty unless the operator has added it: the response of list-cidr-blocks does not have it."""
 
     id: str
-    networks: dict[str, set[Network]] = field(default_factory=lambda: defaultdict(set))
+    networks: dict[str, set[IPNetwork]] = field(default_factory=lambda: defaultdict(set))
 
     def locations(self) -> dict[str, Location]:
         owners = {network: name for name, networks in self.networks.items() for network in networks}
         inner: dict[str, set[str]] = defaultdict(set)
         for network, name in owners.items():
-            for wider in _supernets(network):
+            for wider in with_supernets(network):
                 if owners.get(wider, name) != name:
                     inner[owners[wider]].add(name)
         return {
@@ -68,15 +68,15 @@ class Collections:
         return candidates.pop()
 
 
-def networks_by_locations(locations: Iterable[Location]) -> dict[tuple[Location, ...], list[Network]]:
+def networks_by_locations(locations: Iterable[Location]) -> dict[tuple[Location, ...], list[IPNetwork]]:
     """The networks of the locations, grouped by all locations that contain them, the narrowest first."""
-    owners: dict[Network, list[Location]] = defaultdict(list)
+    owners: dict[IPNetwork, list[Location]] = defaultdict(list)
     for location in locations:
         for network in location.networks:
             owners[network].append(location)
-    grouped: dict[tuple[Location, ...], list[Network]] = defaultdict(list)
+    grouped: dict[tuple[Location, ...], list[IPNetwork]] = defaultdict(list)
     for network in sorted(owners, key=str):
-        containing = dict.fromkeys(location for wider in _supernets(network) for location in owners.get(wider, ()))
+        containing = dict.fromkeys(location for wider in with_supernets(network) for location in owners.get(wider, ()))
         grouped[tuple(containing)].append(network)
     return grouped
 
@@ -101,8 +101,3 @@ def _collections(pages: Sequence[Page], conversion: Conversion) -> list[_Collect
                 collection.networks[entry.text("LocationName")].add(network)
         collections.append(collection)
     return collections
-
-
-def _supernets(network: Network) -> Iterator[Network]:
-    """The network itself and all that contain it, the narrowest first."""
-    return (network.supernet(new_prefix=length) for length in range(network.prefixlen, -1, -1))

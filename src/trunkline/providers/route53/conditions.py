@@ -4,17 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
-from typing import NamedTuple
 
 from trunkline.documents.reference import Judgement
-from trunkline.providers.answers import Check
-
-
-class Caveat(NamedTuple):
-    """How a condition differs from Route 53's. It is listed only for names whose answers depend on the condition."""
-
-    difference: str
-    remedy: str
+from trunkline.providers.answers import Check, checks_needed
+from trunkline.providers.listing import Caveat
 
 
 @dataclass(frozen=True, slots=True)
@@ -22,7 +15,8 @@ class Condition:
     """Holds if enough of the checks succeed, or if there are none.
 
     `constant` is set if the result is known for all times. A condition with neither checks nor a constant may get
-    checks later, so the standbys behind it are kept.
+    checks later, so the standbys behind it are kept. `caveats` say how it differs from Route 53's: they are listed only
+    for names whose answers depend on it.
     """
 
     checks: tuple[Check, ...] = ()
@@ -81,8 +75,8 @@ def at_least(count: int, conditions: Sequence[Condition], label: str) -> Conditi
     needed = len(checks) if count == len(checked) else min(count, len(checks))
     judgement = _closest_judgement(needed, len(checks))
     counts_once_each = len(checks) == len(checked) or count in (1, len(checked))
-    if not counts_once_each or _needed(judgement, len(checks)) != needed:
-        converted = f"{_needed(judgement, len(checks))} of {len(checks)} ({judgement})"
+    if not counts_once_each or checks_needed(judgement, len(checks)) != needed:
+        converted = f"{checks_needed(judgement, len(checks))} of {len(checks)} ({judgement})"
         difference = f"{label} needs {count} of {len(checked)} checks, but {converted} after the import"
         caveats += (Caveat(difference, _SET_BY_HAND),)
     return Condition(checks, judgement, caveats)
@@ -91,12 +85,7 @@ def at_least(count: int, conditions: Sequence[Condition], label: str) -> Conditi
 def _closest_judgement(needed: int, total: int) -> Judgement:
     if needed == total:
         return Judgement.ALL_OK
-    return min(Judgement, key=lambda judgement: abs(_needed(judgement, total) - needed))
-
-
-def _needed(judgement: Judgement, total: int) -> int:
-    """How many of `total` checks must succeed."""
-    return next(good for good in range(total + 1) if judgement.met(good, total))
+    return min(Judgement, key=lambda judgement: abs(checks_needed(judgement, total) - needed))
 
 
 def _distinct_caveats(conditions: Iterable[Condition]) -> tuple[Caveat, ...]:

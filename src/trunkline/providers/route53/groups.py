@@ -6,10 +6,9 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from fractions import Fraction
-from math import lcm
 
 from trunkline.lines.catalogue import DEFAULT
-from trunkline.providers.answers import Group, Server, Steering, by_line
+from trunkline.providers.answers import Group, Server, Steering, by_line, whole_weights
 from trunkline.providers.conversion import Conversion
 from trunkline.providers.route53.conditions import UP
 from trunkline.providers.route53.rules import (
@@ -36,7 +35,7 @@ def steering_of(name: str, type: str, outcomes: Mapping[str, Outcome], conversio
     can_fail = any(answer.condition != UP for rule in rules for answer in answers_in(rule))
     if len(rules) == 1 and isinstance(rules[0], Draw) and not _fits_a_pool(rules[0]):
         policy = "weight"
-        weighted = zip(_whole_numbers(rules[0].shares), rules[0].members, strict=True)
+        weighted = zip(whole_weights(rules[0].shares), rules[0].members, strict=True)
         groups = tuple(replace(_group(member, type), weight=weight) for weight, member in weighted)
         is_exact = all(map(_fits_a_pool, rules[0].members))
     else:
@@ -127,7 +126,7 @@ def _steps(rule: Rule, step: int, share: Fraction) -> Iterator[tuple[int, Fracti
 
 def _weighted_group(answers: Sequence[tuple[Fraction, Answer]], type: str) -> Group:
     shares = [(share / len(answer.values), server) for share, answer in answers for server in _servers(answer, type)]
-    weights = _whole_numbers([share for share, _ in shares])
+    weights = whole_weights([share for share, _ in shares])
     servers = [replace(server, weight=weight) for weight, (_, server) in zip(weights, shares, strict=True)]
     return Group(tuple(servers), policy="weight")
 
@@ -138,9 +137,3 @@ def _servers(answer: Answer, type: str) -> Iterator[Server]:
     for value in answer.values:
         server = Server(value, checks=condition.checks, judgement=judgement)
         yield server.flattened(type) if answer.is_flattened else server
-
-
-def _whole_numbers(shares: Sequence[Fraction]) -> list[int]:
-    """Weights in the proportion of the shares."""
-    denominator = lcm(*(share.denominator for share in shares))
-    return [int(share * denominator) for share in shares]

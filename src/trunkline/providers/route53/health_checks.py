@@ -6,7 +6,8 @@ from collections.abc import Sequence
 
 from trunkline.providers.answers import Body, Check
 from trunkline.providers.conversion import Conversion
-from trunkline.providers.route53.conditions import DOWN, UP, Caveat, Condition, at_least, unknown
+from trunkline.providers.listing import Caveat
+from trunkline.providers.route53.conditions import DOWN, UP, Condition, at_least, unknown
 from trunkline.providers.route53.pages import EXPORT_CHECKS, Page
 from trunkline.providers.settings import Settings, Unusable
 

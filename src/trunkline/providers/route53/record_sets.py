@@ -8,9 +8,9 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from ipaddress import IPv4Address, IPv6Address
 
-from trunkline.documents.dns_name import normalize_name
+from trunkline.documents.dns_name import normalize_name, with_parents
 from trunkline.documents.endpoint import normalize_endpoint
-from trunkline.providers.conversion import BY_HAND, Conversion
+from trunkline.providers.conversion import BY_HAND, Conversion, zone_of
 from trunkline.providers.export import refused
 from trunkline.providers.places import CONTINENTS
 from trunkline.providers.route53.cidr import Collections, Location
@@ -145,7 +145,7 @@ class RecordSets:
                     raise refused(page.file, cause, "import one of them")
         names = {key[0] for _, keyed_entries in keyed_pages for key, _ in keyed_entries}
         delegated = {key[0] for _, keyed_entries in keyed_pages for key, _ in keyed_entries if key[1] == "NS"}
-        tops = {top for top in delegated if all(top in _suffixes(name) for name in names)}
+        tops = {top for top in delegated if all(top in with_parents(name) for name in names)}
         self._conversion.zones |= soa_records.keys() or (set() if self._conversion.zones else tops)
         if not soa_records:
             text = "has no SOA record, so it may be only a part of a zone: the names that it lacks are not imported"
@@ -154,8 +154,8 @@ class RecordSets:
     def _add(self, key: Key, entry: Settings, zone_of_page: str) -> None:
         """Indexes a record set. `zone_of_page` is empty if the page does not say which zone it is from."""
         name, type = key
-        zone = self._zone_of(name)
-        if zone_of_page and zone and zone != zone_of_page and zone_of_page in _suffixes(name):
+        zone = zone_of(name, self._conversion.zones)
+        if zone_of_page and zone and zone != zone_of_page and zone_of_page in with_parents(name):
             entry.skip_all()
             if key != (zone, "NS"):
                 difference = f"left out: the {type} records in {zone_of_page}, because the name is in the zone {zone}"
@@ -244,26 +244,23 @@ class RecordSets:
         """The name whose record sets answer a query: the name itself, or else a wildcard (RFC 4592)."""
         if (name, type) in self._entries:
             return name
-        closest = next((suffix for suffix in _suffixes(name) if suffix in self._existing_names), name)
+        closest = next((suffix for suffix in with_parents(name) if suffix in self._existing_names), name)
         has_wildcard = closest != name and (f"*.{closest}", type) in self._entries
         return f"*.{closest}" if has_wildcard and self._is_in_exported_zone(name) else None
 
     @cached_property
     def _existing_names(self) -> set[str]:
         """The names with records, and all names above them."""
-        return {suffix for name, _ in self._entries for suffix in _suffixes(name)}
+        return {suffix for name, _ in self._entries for suffix in with_parents(name)}
 
     def _is_in_exported_zone(self, name: str) -> bool:
         """Whether a name is in one of the zones, and not delegated from it."""
-        for suffix in _suffixes(name):
+        for suffix in with_parents(name):
             if suffix in self._conversion.zones:
                 return True
             if (suffix, "NS") in self._entries:
                 return False
         return False
-
-    def _zone_of(self, name: str) -> str:
-        return next((suffix for suffix in _suffixes(name) if suffix in self._conversion.zones), "")
 
 
 def _with_values(member: Member, entry: Settings, type: str) -> Member:
@@ -341,9 +338,3 @@ def _name(text: str) -> str:
 def _decimal(text: str) -> str:
     """Converts the octal escapes of Route 53 to the decimal escapes of zone files."""
     return _ESCAPE.sub(lambda match: f"\\{int(match[1], 8):03}" if match[1] else match[0], text)
-
-
-def _suffixes(name: str) -> list[str]:
-    """The name itself, its parent, and so on."""
-    labels = name.split(".")
-    return [".".join(labels[index:]) for index in range(len(labels))]
