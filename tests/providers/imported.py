@@ -104,9 +104,14 @@ class Imported:
     def _custom_lines(self, ip):
         if ip is None:
             return []
+        address = ip_address(ip)
+        return [code for network, code in self._networks if address in network]
+
+    @cached_property
+    def _networks(self):
+        """The networks of all custom lines with their codes, the narrowest first."""
         networks = [(ip_network(text), line.name) for line in self.config.lines.values() for text in line.networks]
-        matching = [(-network.prefixlen, code) for network, code in networks if ip_address(ip) in network]
-        return [code for _, code in sorted(matching)]
+        return sorted(networks, key=lambda pair: (-pair[0].prefixlen, pair[1]))
 
     def _availability(self, domain, is_up):
         """A flattened host counts as one server, and resolves."""

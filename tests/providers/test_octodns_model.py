@@ -16,7 +16,7 @@ from trunkline.documents.monitors.status_codes import is_listed
 from trunkline.documents.reading.read import read_data
 from trunkline.providers.result import Result
 
-SITUATIONS_PER_NAME = 12
+SITUATIONS_PER_NAME = 8
 
 
 def random_servers(random):

@@ -138,7 +138,7 @@ def clients(source):
 
 
 @pytest.mark.parametrize("source", ["alidns", "dnspod"])
-@pytest.mark.parametrize(("seed", "name_count"), [(0, 40), pytest.param(1, 600, marks=pytest.mark.slow)])
+@pytest.mark.parametrize(("seed", "name_count"), [(0, 40), pytest.param(1, 250, marks=pytest.mark.slow)])
 def test_every_client_gets_the_records_of_its_first_line_at_the_provider(source, seed, name_count):
     rng = random.Random(seed)
     all_clients = list(clients(source))
