@@ -139,8 +139,12 @@ NOT_RUN = (
             "tccli dnspod DescribeRecordList --Domain example.com --Limit 3000 > records.json",
             "tccli dnspod DescribeDomainCustomLineList --Domain example.com > lines.json",
             "tccli dnspod DescribeLineGroupList --Domain example.com >> lines.json",
+            "aws route53 list-resource-record-sets --hosted-zone-id ID --output json > records.json",
+            "aws route53 list-health-checks --output json > checks.json",
+            "aws route53 list-cidr-blocks --collection-id ID --output json"
+            """ --query "{CollectionId: 'ID', CidrBlocks: CidrBlocks}" > blocks.json""",
         ),
-        needs="an account at Alibaba Cloud or Tencent Cloud",
+        needs="an account at Alibaba Cloud, Tencent Cloud or AWS",
         checked_by="tests/guides/stories.py",
         instead="sample responses stand for their output, and the commands of the page convert them",
     ),

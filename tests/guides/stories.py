@@ -246,6 +246,15 @@ def move_from_dnspod(reader: Reader) -> None:
     convert_samples(reader, "dnspod", samples, ("records.json", "records.csv"))
 
 
+@story
+def move_from_route53(reader: Reader) -> None:
+    for name in ("records.json", "checks.json"):
+        reader.write(name, (ROOT / f"tests/providers/exports/route53-{name}").read_text())
+    reader.paste("trunkline import")
+    start_node(reader, options="--resolver 127.0.0.1:9")
+    reader.run("trunkline apply gtm.yaml")
+
+
 def convert_samples(reader: Reader, source: str, samples: dict[str, str], first_files: tuple[str, ...]) -> None:
     """Pastes the import that begins with each of `first_files`, and applies it. `samples` has patterns of exports."""
     for name, pattern in samples.items():
