@@ -31,6 +31,7 @@ from trunkline.api import (
 from trunkline.api.errors import AccessLog, translate_errors
 from trunkline.api.metrics import Metrics
 from trunkline.api.pagination import RowCache, SelectedKeys
+from trunkline.control.diagnostics.delegation_watch import DelegationWatch
 from trunkline.control.problems import ProblemReader
 from trunkline.control.secondary.announce import Announcements
 from trunkline.node.node import Node
@@ -100,6 +101,7 @@ def create_app(node: Node, process: str = "", destinations: Destinations = DEFAU
     app.state.metrics_need_token = False
     app.state.metrics = Metrics(node, members, app.state.access_log)
     app.state.announcements = Announcements(node, destinations)
+    app.state.delegations = DelegationWatch(node, destinations)
     app.state.destinations = destinations
     app.state.stopping = asyncio.Event()
     app.state.process_id = token_hex(4)

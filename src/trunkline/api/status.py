@@ -18,6 +18,7 @@ from trunkline.api.mentions import Mentions, Search
 from trunkline.api.pagination import DomainPage, Order, Page, RowCache, SelectedKeys, StatusPage, list_of, page
 from trunkline.api.router import V1Router
 from trunkline.control import status
+from trunkline.control.diagnostics.delegation_watch import DelegationWatch
 from trunkline.control.object_status import STATUSES, access_domain, domain_dependencies
 from trunkline.control.roles import ALL, VIEWERS
 from trunkline.control.secondary.announce import Announcements
@@ -87,10 +88,12 @@ async def read_zones(
     counts = await asyncio.to_thread(latest_counts.of, inputs, lambda: domains_by_zone(config))
     keys = [*matching_keys(config, Zone.kind, matching)]
     announcements: Announcements = request.app.state.announcements
+    delegations: DelegationWatch = request.app.state.delegations
 
     def row(key: str) -> bytes:
         notify_failures = announcements.failures(config.zones[key])
-        return encode(zone_status(config, key, counts, notify_failures), ZoneStatus)
+        status = zone_status(config, key, counts, notify_failures)
+        return encode(replace(status, delegation=delegations.status(key)), ZoneStatus)
 
     return page(request, selection, keys, row)
 

@@ -11,8 +11,8 @@ from trunkline.api.access import Caller, ThisNode, Why
 from trunkline.api.change_request import Writing
 from trunkline.api.resources import name_in_path
 from trunkline.api.router import V1Router
-from trunkline.control.diagnostics.delegation import check_delegation
-from trunkline.control.diagnostics.parent_zone import Lookup
+from trunkline.control.diagnostics.delegation import check_delegation, lookup_for
+from trunkline.control.diagnostics.parent_zone import Lookup, hosted_zone
 from trunkline.control.dnssec import check_parent, retire_old_key, roll_key, signing_status
 from trunkline.control.documents.apply import delete_dynamic_records
 from trunkline.control.documents.plan import plan
@@ -49,9 +49,13 @@ RecordType = Annotated[
 
 
 @router.add("GET /zones/{name:path}/delegation", VIEWERS, "Check the delegation of a zone", tags=["diagnostics"])
-async def read_delegation(node: ThisNode, name: str, lookup: LookupParameters) -> Delegation:
-    """Queries the servers of the parent zone, and then each name server that the parent or the zone itself lists."""
-    return await check_delegation(node, name_in_path(name), lookup)
+async def read_delegation(request: Request, node: ThisNode, name: str, lookup: LookupParameters) -> Delegation:
+    """Queries the servers of the parent zone, and then each name server that the parent or the zone itself lists.
+    Without parameters, it queries like the watch: with the zone's `parent_server`, and the resolvers of the node."""
+    zone = hosted_zone(node.config, name_in_path(name))
+    if lookup == Lookup():
+        lookup = lookup_for(node, zone, request.app.state.destinations)
+    return await check_delegation(node, zone.name, lookup)
 
 
 @router.add("GET /zones/{name:path}/dnssec", VIEWERS, "The keys of a signed zone, and the next step", tags=["dnssec"])

@@ -12,7 +12,7 @@ from rich.text import Text
 from trunkline.cli import kinds
 from trunkline.cli.nodes import NAMES as NODES
 from trunkline.cli.nodes import show_nodes
-from trunkline.cli.output import MAX_ROWS, Output, grid, state_text
+from trunkline.cli.output import MAX_ROWS, Output, format_time, grid, state_text
 from trunkline.cli.session import Session
 from trunkline.cli.status import document_counts, readiness
 from trunkline.cli.tables import TABLES, health_filter, resolved_hosts, results_by_location
@@ -22,7 +22,7 @@ from trunkline.client import Client, Fetched, Json, StatusPage
 from trunkline.documents.kind_names import SECTION_OF
 from trunkline.errors import NotFound, NotReady
 from trunkline.reasons.reason import Reason
-from trunkline.results.status import AddressStatus, DomainStatus, NodeStatus, PoolStatus, ZoneStatus
+from trunkline.results.status import AddressStatus, DomainStatus, NodeStatus, PoolStatus, WatchedDelegation, ZoneStatus
 from trunkline.results.traffic import Loads
 
 MAX_TABLE_ROWS = 1000
@@ -187,9 +187,11 @@ def _show_one(session: Session, kind: str, key: str) -> None:
         status = _status(client, kind, key)
         result["status"] = status
         failover = status.failover if isinstance(status, DomainStatus) else None
-    elif kind == "zone" and fetched.body["secondaries"]:
+    elif kind == "zone" and (fetched.body["secondaries"] or fetched.body.get("watch_delegation")):
         status = _status(client, kind, key)
-        result["unconfirmed"] = client.json_of(status)["unconfirmed"] if status else []
+        body = client.json_of(status) if status else {}
+        result["unconfirmed"] = body.get("unconfirmed", [])
+        result["delegation"] = body.get("delegation")
     elif kind == "monitor":
         failover = _failover_time(fetched.body)
         result["failover"] = failover
@@ -229,6 +231,13 @@ def _key_of(status: Status) -> str:
     return f"{status.name}/{status.type}" if isinstance(status, DomainStatus) else status.name
 
 
+def _delegation_text(result: WatchedDelegation | None) -> Text:
+    if result is None:
+        return Text("delegation: not checked yet")
+    verdict = Text("ok", "green") if result.in_order else Text("not ok", "red")
+    return Text.assemble(f"delegation at {format_time(result.checked)}: ", verdict, f": {result.because}")
+
+
 def _render_one(kind: str, fetched: Fetched[Json], status: Status | None, failover: Reason | None) -> Output:
     from trunkline.cli.export import body_to_yaml  # slow to import
 
@@ -237,6 +246,8 @@ def _render_one(kind: str, fetched: Fetched[Json], status: Status | None, failov
     if isinstance(status, ZoneStatus):
         for secondary in status.unconfirmed:
             yield Text(f"{secondary.server} has not confirmed the latest serial: {secondary.because}", "yellow")
+        if fetched.body.get("watch_delegation"):
+            yield _delegation_text(status.delegation)
     elif status:
         yield ""
         yield TABLES[kind]([status])

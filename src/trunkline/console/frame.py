@@ -273,7 +273,8 @@ def notices(t: Translator, state: ConsoleState, *, with_problems: bool = True) -
     status = state.status
     if not status:
         return ()
-    problems = status.problems if with_problems else ()
+    # Problems of single objects, whose codes have a colon, may be many. They are on Home and on the object's page.
+    problems = [problem for problem in status.problems if with_problems and ":" not in problem.code]
     all_notices = [Notice(_capitalized(t.reason(problem.reason)), problem.since) for problem in problems]
     reason = _reason_without_problems(status)
     has_details = any(name != "revision" for name, _ in reason.parameters)

@@ -34,11 +34,13 @@ NODE_PROBLEM = State("down", "dns", "Node")
 
 LABELS = {
     "outage": DOWN,
+    "broken_delegation": State("down", "cancel", "Delegation broken"),
     "disabled_names": State("down", "cancel", "Not resolving"),
     "answering": State("down", "dns", "Answers affected"),
     "failing_server": State("down", "error", "Failing server"),
     "unchecked": State("down", "visibility_off", "Not checked"),
     "overload": State("down", "speed", "Overloaded"),
+    "delegation": State("partly", "error", "Delegation"),
     "flapping": FLAPPING,
     "failover": FAILED_OVER,
     "spare": State("partly", "error", "No effect"),

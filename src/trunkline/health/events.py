@@ -319,12 +319,34 @@ def _related_object_sentences(kind: Subject, key: str, config: Config, users: Us
 
 def node_message(event: Event, node: str, problem: Reason) -> AlertReasons:
     """The alert about a problem of the node itself, or about the end of that problem."""
+    if problem.code in _DELEGATION_TITLES:
+        return _delegation_message(event, problem)
     if event is Event.NODE_RECOVERED:
         return AlertReasons(Reason("node_recovered", node=node), Reason("over", cause=problem))
     if title := _PROBLEM_TITLES.get(problem.code):
         return AlertReasons(Reason("on_node", title=title, node=node), problem)
     return AlertReasons(Reason("node_problem", node=node), problem)
 
+
+def _delegation_message(event: Event, problem: Reason) -> AlertReasons:
+    """The alert about a problem of a zone's delegation, or about its end. It names the zone in place of the node."""
+    parameters = dict(problem.parameters)
+    zone = parameters["zone"]
+    problem_title, recovery_title = _DELEGATION_TITLES[problem.code]
+    if "ended" in parameters:
+        return AlertReasons(Reason("delegation_unwatched", zone=zone), problem)
+    if event is Event.NODE_RECOVERED:
+        return AlertReasons(Reason(recovery_title, zone=zone), Reason("over", cause=problem))
+    body = problem if problem.code == "delegation_unchecked" else parameters["cause"]  # without repeating the title
+    return AlertReasons(Reason(problem_title, zone=zone), body)
+
+
+_DELEGATION_TITLES = {
+    "delegation_broken": ("delegation_broken_title", "delegation_broken_over"),
+    "delegation_faulty": ("delegation_faulty_title", "delegation_faulty_over"),
+    "delegation_unchecked": ("delegation_unchecked_title", "delegation_unchecked_over"),
+}
+"""The titles for the beginning and the end of these problems, by the codes of their reasons."""
 
 _PROBLEM_TITLES = {"overload": Reason("overload_title"), "disabled_names": Reason("disabled_names_title")}
 """The titles for problems that a node only observes, by the codes of their reasons."""

@@ -178,7 +178,7 @@ class EventLog:
         newest = next(same_code, problem)  # the reason may have changed while the alert was delayed
         if self._is_left_out(event, newest):
             return
-        key = ALL_NODES if problem.code in SHARED else self._node
+        key = ALL_NODES if problem.base_code in SHARED else self._node
         alert = node_alert(event, self._node, key, newest.reason, config, now)
         self._send(PendingEvents(now, alerts=[alert]))
 
@@ -257,9 +257,12 @@ class NodeAlerts:
     def take(self, problem: NodeProblem, exists: bool) -> None:
         """Called when a problem begins or spreads, and when it ends."""
         code = problem.code
+        if exists and problem.is_resumed and code not in self._alerted:
+            self._alerted.add(code)
+            return
         if exists:
             if code not in self._new:
-                delay = ALERT_DELAYS.get(code, self._delay)
+                delay = ALERT_DELAYS.get(problem.base_code, self._delay)
                 self._new[code] = asyncio.get_running_loop().call_later(delay, self._lasts, problem)
             return
         if timer := self._new.pop(code, None):

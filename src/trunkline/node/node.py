@@ -60,7 +60,7 @@ from trunkline.node.loops.serials import SerialCorrections
 from trunkline.node.loops.signing_keys import SigningKeys
 from trunkline.node.loops.writer import DerivedWriter
 from trunkline.node.problem_list import ProblemLister, ProblemSources
-from trunkline.node.problems import NOT_PUBLISHED, ROLLOUT, NodeProblem, Problems
+from trunkline.node.problems import DELEGATION_PROBLEMS, NOT_PUBLISHED, ROLLOUT, NodeProblem, Problems
 from trunkline.node.publish_loop import Phase, PublishLoop
 from trunkline.node.publisher import EngineState, EngineUpdate, Publisher
 from trunkline.node.query_log import write_query_log
@@ -124,6 +124,10 @@ class Node:
         """The networks that may send to `dns_proxy`."""
         self.known_addresses: Sequence[str] = ()
         """The addresses from which other name servers accept NOTIFY and transfer requests; empty if any will do."""
+        self.resolvers: Sequence[tuple[str, int]] = ()
+        """The addresses and ports of the resolvers that the operator has chosen; empty for those of the system."""
+        self.state_folder = saved.parent
+        """The folder with the files of this node."""
         self.problems = Problems(self._problem_changed, self.send_status)
         """The parts of this node that do not work now."""
         self.problem_lister = ProblemLister()
@@ -221,7 +225,7 @@ class Node:
         self.documents.tasks = self._event_log.keep, self._run_loops_with_store
 
     def _all_loops(self) -> Sequence[Loop]:
-        """The loops that derive state. `serve.server` adds one more, which belongs to a higher layer."""
+        """The loops that derive state. `serve.server` adds those that belong to a higher layer."""
         check_problems = CheckProblems(self.scheduler)
         return (
             self._active_members,
@@ -338,12 +342,13 @@ class Node:
 
     @property
     def reason(self) -> Reason:
-        """The state of the node: first how it answers, then its problems."""
+        """The state of the node: first how it answers, then its problems. Those of delegations are left out: they are
+        outside the node, and may be many."""
         problems = self.problems.present
         reasons = [self._publishing.reason, self.documents.handover]
         if not any(problem.code == ROLLOUT for problem in problems):
             reasons.append(self.staged.reason)
-        reasons.extend(problem.reason for problem in problems)
+        reasons.extend(problem.reason for problem in problems if problem.base_code not in DELEGATION_PROBLEMS)
         return several([reason for reason in reasons if reason])
 
     @property

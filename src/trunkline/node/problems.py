@@ -6,6 +6,7 @@ import time
 from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass
 
+from trunkline.health import delegation
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.logs import log
 
@@ -54,6 +55,9 @@ HOSTS_UNRESOLVED = "hosts_unresolved"
 MOVE_OVERDUE = "move_overdue"
 """The code for signed zones whose move from or to another provider was never finished."""
 
+DELEGATION_PROBLEMS = (delegation.BROKEN, delegation.FAULTY, delegation.UNCHECKED)
+"""The codes for the delegation of a zone. Each zone has its own problems, so `:ZONE` follows the code."""
+
 SHARED = frozenset(
     {
         ROLLOUT,
@@ -64,13 +68,14 @@ SHARED = frozenset(
         MONITORS_SKIPPED,
         HOSTS_UNRESOLVED,
         MOVE_OVERDUE,
+        *DELEGATION_PROBLEMS,
     }
 )
 """Problems that several nodes have at the same time. Only one node sends the alert."""
 
-ALERT_DELAYS = {LOCATIONS_SILENT: 55.0}
+ALERT_DELAYS = {LOCATIONS_SILENT: 55.0, **dict.fromkeys(DELEGATION_PROBLEMS, 0.0)}
 """Seconds for which these problems must last before an alert is sent. The delay is longer than a restart of
-an agent."""
+an agent. Problems of a delegation have been confirmed before they are reported."""
 
 PRIMARY_GONE = frozenset({"node_silent", "node_unreachable"})
 """The reason codes with which a replica reports that it cannot reach the primary. Such problems cause no alert of their
@@ -87,6 +92,13 @@ class NodeProblem:
     code: str
     reason: Reason
     since: float
+    is_resumed: bool = False
+    """Whether an earlier process has found the problem, and has sent its alert."""
+
+    @property
+    def base_code(self) -> str:
+        """The code without the name of an object, which may follow a colon."""
+        return self.code.partition(":")[0]
 
     @property
     def message(self) -> str:
@@ -101,6 +113,8 @@ class Finding:
     code: str
     reason: Reason
     subjects: Collection[str] = ()
+    resumed_since: float | None = None
+    """When the problem began, if an earlier process has found it and has sent its alert."""
 
 
 class Problems:
@@ -168,13 +182,22 @@ class Problems:
         codes = set()
         for finding in findings:
             codes.add(finding.code)
-            if finding.subjects:
+            if finding.resumed_since is not None:
+                self._resume(finding, finding.resumed_since)
+            elif finding.subjects:
                 self.note_about(finding.code, finding.subjects, finding.reason)
             else:
                 self.report(finding.code, finding.reason)
         for code in self._codes_by_source.get(source, set()) - codes:
             self.clear(code)
         self._codes_by_source[source] = codes
+
+    def _resume(self, finding: Finding, since: float) -> None:
+        problem = NodeProblem(finding.code, finding.reason, since, is_resumed=True)
+        self._known[finding.code] = problem
+        self._subjects[finding.code] = set(finding.subjects)
+        log.error(f"as before the start: {problem.message}")
+        self._changed(problem, True)
 
     def clear(self, code: str) -> None:
         """Removes a problem, if it exists."""

@@ -4,6 +4,7 @@ The texts take time to load, so import them only where Chinese is written.
 """
 
 from trunkline.reasons.chinese_alerts import ALERT_REASONS
+from trunkline.reasons.chinese_delegation import DELEGATION_REASONS
 from trunkline.reasons.chinese_errors import ERRORS
 from trunkline.reasons.chinese_file_problems import FILE_PROBLEMS
 from trunkline.reasons.chinese_harm import HARM_REASONS
@@ -62,6 +63,7 @@ REASONS = {
     **PROBLEMS,
     **FILE_PROBLEMS,
     **ERRORS,
+    **DELEGATION_REASONS,
     **HOST_REASONS,
     **TRAFFIC_REASONS,
     **PROBLEM_LIST_REASONS,
@@ -358,20 +360,6 @@ REASONS = {
     "应用仍需要的内容后删除该文件",
     "table_waits": "新的线路表正在等待先行使用的节点：{causes:，}",
     "table_held": "{cause}；其余节点继续使用之前的线路表：请导入更正后的文件，或用 `trunkline lines rollback` 放弃",
-    # The delegation of a zone
-    "delegation_complete": "父域委派给 {names:、}，各服务器都给出权威应答",
-    "parent_not_found": "找不到父域：{error}",
-    "resolver_without_root": "递归解析器的应答有误：查不到根区 | 请用 --resolver 指定另一个递归解析器，或用 --parent 指定父域的服务器",
-    "parent_silent": "父域的服务器都没有响应",
-    "parent_without_ns": "父域没有委派 {name}：请在父域添加 NS 记录",
-    "parent_with_ds": "父域有 DS 记录，而本节点没有为该区域签名，因此校验 DNSSEC 的递归解析器返回 SERVFAIL；请在父域删除 DS 记录",
-    "parent_omits": "父域没有列出 {names:、}",
-    "parent_adds": "父域列出了 {names:、}，而本区域没有",
-    "nameserver": "{name}：{cause}",
-    "nameserver_answers": "给出权威应答",
-    "nameserver_unresolved": "没有地址",
-    "nameserver_silent": "{address} 没有响应：{error}",
-    "nameserver_not_authoritative": "{address} 的应答不是权威应答（{rcode}）",
     # Line tables
     "on_line": "匹配{line}线路",
     "on_no_carrier": "未匹配任何运营商线路[，而非{line}线路]",

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from trunkline.reasons.english_alerts import ALERTS
+from trunkline.reasons.english_delegation import DELEGATION
 from trunkline.reasons.english_errors import ERRORS
 from trunkline.reasons.english_file_problems import FILE_PROBLEMS
 from trunkline.reasons.english_harm import HARM
@@ -20,6 +21,7 @@ TEMPLATES: Mapping[str, str] = {
     **PROBLEMS,
     **FILE_PROBLEMS,
     **ERRORS,
+    **DELEGATION,
     **HOSTS,
     **TRAFFIC,
     **XDP,
@@ -347,22 +349,6 @@ TEMPLATES: Mapping[str, str] = {
     "table_waits": "the new line table waits for the nodes that use it first: {causes:, }",
     "table_held": "{cause}; the others keep the previous line table: import a corrected file, or discard the new table "
     "with `trunkline lines rollback`",
-    # The delegation of a zone
-    "delegation_complete": "the parent delegates to {names:, }, and each answers authoritatively",
-    "parent_not_found": "the parent zone cannot be found: {error}",
-    "resolver_without_root": "the resolver does not work: it cannot resolve the root zone | specify another resolver "
-    "with --resolver, or a server of the parent zone with --parent",
-    "parent_silent": "no server of the parent zone answers",
-    "parent_without_ns": "the parent does not delegate {name}: add NS records to the parent zone",
-    "parent_with_ds": "the parent has a DS record, so validating resolvers answer SERVFAIL: this node does not sign "
-    "the zone; have the DS record removed from the parent",
-    "parent_omits": "the parent does not list {names:, }",
-    "parent_adds": "the parent lists {names:, }, but the zone does not",
-    "nameserver": "{name}: {cause}",
-    "nameserver_answers": "answers authoritatively",
-    "nameserver_unresolved": "it has no address",
-    "nameserver_silent": "{address} does not answer: {error}",
-    "nameserver_not_authoritative": "{address} does not answer authoritatively ({rcode})",
     # Line tables
     "on_line": "matches {line}",
     "on_no_carrier": "matches no carrier's line[, not {line}]",

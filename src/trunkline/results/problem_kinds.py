@@ -56,6 +56,7 @@ class Kind:
 
 OUTAGE = Kind("outage", "critical")
 DISABLED_NAMES = Kind("disabled_names", "critical", ("disabled_names",))
+BROKEN_DELEGATION = Kind("broken_delegation", "critical", ("delegation_broken",))
 ANSWERING = Kind("answering", "critical", ("dns_overload", "dns_proxy", "publishing", "compiling"))
 FAILING_SERVER = Kind("failing_server", "critical")
 UNCHECKED = Kind(
@@ -65,6 +66,7 @@ UNCHECKED = Kind(
 )
 OVERLOAD = Kind("overload", "critical", ("overload",))
 NODE = Kind("node", "critical")
+DELEGATION = Kind("delegation", "warning", ("delegation_faulty", "delegation_unchecked"))
 FLAPPING = Kind("flapping", "warning")
 FAILOVER = Kind("failover", "warning")
 SPARE = Kind("spare", "warning")
@@ -76,11 +78,13 @@ MAINTENANCE = Kind("maintenance", "planned")
 KINDS = (
     OUTAGE,
     DISABLED_NAMES,
+    BROKEN_DELEGATION,
     ANSWERING,
     FAILING_SERVER,
     UNCHECKED,
     OVERLOAD,
     NODE,
+    DELEGATION,
     FLAPPING,
     FAILOVER,
     SPARE,

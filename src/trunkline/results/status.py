@@ -107,10 +107,21 @@ class UnconfirmedSerial:
 
 
 @dataclass(frozen=True)
+class WatchedDelegation:
+    """The result of this node's last check of a delegation. `checked` is its time, in seconds since the epoch."""
+
+    checked: float
+    in_order: bool
+    because: str
+    reason: Reason
+
+
+@dataclass(frozen=True)
 class ZoneStatus:
     """A zone, and the numbers of its record sets and access domains.
 
     `unconfirmed` are the secondary servers that have not confirmed this node's NOTIFY about the present serial.
+    `delegation` is null without `watch_delegation`, and until the first check.
     """
 
     name: str
@@ -118,6 +129,7 @@ class ZoneStatus:
     records: int
     access_domains: int
     unconfirmed: tuple[UnconfirmedSerial, ...] = ()
+    delegation: WatchedDelegation | None = None
 
 
 @dataclass(frozen=True)

@@ -64,6 +64,7 @@ def run(
     async def run_server() -> None:
         node = _create_node(settings, engine, takes_over=inherited is not None, answering=answering)
         node.dns = dns
+        node.resolvers = settings.resolvers
         node.dns_proxy = tuple((bound.host, bound.port) for bound in engine.sockets(proxied=True))
         node.trusted_proxies = tuple(map(str, settings.dns_proxy.networks))
         node.known_addresses = known_addresses(settings.transfer_source, dns)

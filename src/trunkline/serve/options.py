@@ -72,8 +72,8 @@ Resolvers = Annotated[
     typer.Option(
         metavar="ADDRESS",
         envvar="TRUNKLINE_RESOLVER",
-        help="ADDRESS or ADDRESS:PORT of a recursive resolver for flattened host names and ALIAS records; repeatable; "
-        "default: those in /etc/resolv.conf.",
+        help="ADDRESS or ADDRESS:PORT of a recursive resolver for flattened host names, ALIAS records and checks of "
+        "delegations; repeatable; default: those in /etc/resolv.conf.",
     ),
 ]
 

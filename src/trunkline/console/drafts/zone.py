@@ -12,8 +12,8 @@ from trunkline.documents.zones.move import Move
 from trunkline.documents.zones.zone import RecordSet, Zone
 from trunkline.errors import DocumentError, Problem
 
-SIGNED = "yes"
-"""The value of the field `dnssec` if the zone is to be signed. Otherwise the field is empty."""
+SWITCHED_ON = "yes"
+"""The value of the fields `dnssec` and `watch_delegation` if they are on. Otherwise they are empty."""
 
 _RECORD_FIELD = re.compile(r"records\.(?P<index>\d+)(?:\.(?P<field>\w+))?")
 
@@ -221,14 +221,15 @@ class ZoneDraft:
 
     def with_move(self, move: Move | None) -> ZoneDraft:
         """The draft with this move, or without a move. A move also turns signing on, because it requires it."""
-        dnssec = SIGNED if move else self.fields["dnssec"]
+        dnssec = SWITCHED_ON if move else self.fields["dnssec"]
         return replace(self, fields={**self.fields, "move": _move_text(move), "dnssec": dnssec})
 
     def document(self) -> dict[str, Any]:
         """The changed zone as a document. Fields that have no inputs stay as they are."""
         numbers: dict[str, Any] = {field: as_number(text) for field, text in self.fields.items() if text.strip()}
         records = [row.after.record() for row in self.rows if row.after]
-        other_values = {"remark": self.fields["remark"], "dnssec": self.fields["dnssec"] == SIGNED}
+        other_values = {"remark": self.fields["remark"], "dnssec": self.fields["dnssec"] == SWITCHED_ON}
+        other_values["watch_delegation"] = self.fields["watch_delegation"] == SWITCHED_ON
         move = self.move.model_dump(mode="json") if self.move else None
         servers = {field: read_servers(self.fields[field]) for field in ("primaries", "secondaries")}
         replaced_fields = {*self.fields, "records"}
@@ -307,7 +308,12 @@ def absolute(name: str, zone: str) -> str:
 def _fields_of(zone: Zone) -> dict[str, str]:
     texts = {"ttl": str(zone.ttl), "min_ttl": str(zone.min_ttl), "remark": zone.remark}
     servers = {"primaries": ", ".join(zone.primaries), "secondaries": ", ".join(zone.secondaries)}
-    return {**texts, "dnssec": SIGNED if zone.dnssec else "", "move": _move_text(zone.move), **servers}
+    texts["parent_server"] = zone.parent_server or ""
+    switches = {
+        "dnssec": SWITCHED_ON if zone.dnssec else "",
+        "watch_delegation": SWITCHED_ON if zone.watch_delegation else "",
+    }
+    return {**texts, **switches, "move": _move_text(zone.move), **servers}
 
 
 def _move_text(move: Move | None) -> str:

@@ -46,6 +46,8 @@ FIELDS = {
     "dynamic_records": "动态更新写入的记录",
     "type": "类型",
     "data": "记录值",
+    "watch_delegation": "监控委派",
+    "parent_server": "父域服务器",
     "dnssec": "DNSSEC 签名",
     "move": "迁移",
     "direction": "方向",

@@ -1,6 +1,15 @@
 """The pages of zones."""
 
 WORDS = {
+    "Delegation broken": "委派失效",
+    "Watch the delegation": "监控委派",
+    "Queries the parent zone and the name servers every ten minutes, and alerts if they do not fit.": "每十分钟查询一次父域和各 NS 服务器，不一致时发送告警。",
+    "Server of the parent zone": "父域服务器",
+    "An IP address. Only needed for a private parent zone.": "IP 地址，仅私有父域需要填写。",
+    "In order": "正常",
+    "Not in order": "异常",
+    "Not checked yet.": "尚未检查。",
+    "Checked at {time}": "检查时间：{time}",
     # Zones and their records
     "Zones": "区域",
     "All zones": "全部区域",

@@ -11,7 +11,7 @@ from trunkline.client import Fetched, Json
 from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.drafts.bar import DraftActions, DraftBar, DraftStatus
 from trunkline.console.drafts.storage import StoredDraft
-from trunkline.console.drafts.zone import SIGNED, RecordInput, ZoneDraft
+from trunkline.console.drafts.zone import SWITCHED_ON, RecordInput, ZoneDraft
 from trunkline.console.page import Page, PageContext
 from trunkline.console.parts.fields import Fields
 from trunkline.console.parts.formatting import MAX_LISTED, object_path
@@ -19,6 +19,7 @@ from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask
 from trunkline.console.parts.widgets import Text, focus, upload_button
 from trunkline.console.previews.confirm import confirm_by_name, confirm_write
 from trunkline.console.unsaved_input import leave_page
+from trunkline.console.zone.delegation import DelegationSection
 from trunkline.console.zone.import_dialog import ask_whether_whole
 from trunkline.console.zone.move import ask_for_move
 from trunkline.console.zone.sections import (
@@ -71,6 +72,11 @@ class _ZonePage:
             actions = RowActions(self._save_row, self._delete_row, self._undo_row)
             self._table = RecordTable(self._t, actions, self._read_access_domains, may_write=self._may_edit)
         self._dynamic = DynamicRecords(ctx, self._draft.zone)
+        self._delegation = DelegationSection(ctx, lambda: self._draft.zone, self._switch_watch, on=self._is_watched)
+        with self._delegation.section:
+            parent_server = self._draw_field("parent_server", self._t("Server of the parent zone"))
+            parent_server.props["hint"] = self._t("An IP address. Only needed for a private parent zone.")
+            self._inputs["parent_server"] = parent_server
         signing_actions = SigningActions(self._switch_signing, self._edit_move, self._end_move)
         self._signing = SigningSection(ctx, self._draft.name, signing_actions, on=self._is_signed)
         draft_actions = DraftActions(lambda: self._apply(), self._discard, self._move_to_new_version)
@@ -81,10 +87,17 @@ class _ZonePage:
 
     @property
     def _is_signed(self) -> bool:
-        return self._draft.fields["dnssec"] == SIGNED
+        return self._draft.fields["dnssec"] == SWITCHED_ON
+
+    @property
+    def _is_watched(self) -> bool:
+        return self._draft.fields["watch_delegation"] == SWITCHED_ON
+
+    def _switch_watch(self, on: bool) -> None:
+        self._change_field("watch_delegation", SWITCHED_ON if on else "")
 
     def _switch_signing(self, on: bool) -> None:
-        self._change_field("dnssec", SIGNED if on else "")
+        self._change_field("dnssec", SWITCHED_ON if on else "")
 
     async def _edit_move(self) -> None:
         if move := await ask_for_move(self._ctx, self._draft.name, self._draft.move):
@@ -112,6 +125,7 @@ class _ZonePage:
         """Marks the records that share their name with an access domain, and follows later changes."""
         await self._access_domain_updates.follow(self._ctx)
         await self._signing.run_once()
+        await self._delegation.run_once()
         self._ctx.on_update(self._update)
 
     def _read_access_domains(self) -> None:
@@ -139,6 +153,7 @@ class _ZonePage:
     def _update(self, state: ConsoleState) -> None:
         if self._draft.zone.secondaries:
             self._unconfirmed.request()
+        self._delegation.request()
         self._zone_refresh.request_for(state.revision)
         self._signing.request_for(state.revision)
 
@@ -235,6 +250,8 @@ class _ZonePage:
         for field, text_input in self._inputs.items():
             text_input.set_value(draft.fields[field])
         self._signing.switch.set_value(self._is_signed)
+        self._delegation.switch.set_value(self._is_watched)
+        self._delegation.request()
         self._dynamic.show(draft.zone)
         self._show()
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import errno
 import time
 from collections.abc import Sequence
 from contextlib import suppress
@@ -15,6 +16,7 @@ import dns.exception
 import dns.flags
 import dns.message
 import dns.name
+import dns.nameserver
 import dns.rcode
 import dns.rdataset
 import dns.resolver
@@ -30,6 +32,7 @@ from trunkline.errors import NotFound
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 from trunkline.results.diagnostics import ParentDs
+from trunkline.runtime.destinations import DEFAULT, Destinations
 from trunkline.runtime.threads import off_loop
 
 QUERY_TIMEOUT = 3.0
@@ -48,14 +51,18 @@ class Lookup:
     parent: str | None = None
     """The IP address of a server of the parent zone; by default the servers are looked up."""
     port: int = 53
+    node_resolvers: Sequence[tuple[str, int]] = ()
+    """Addresses and ports of resolvers that replace the system's."""
+    destinations: Destinations = DEFAULT
+    """The networks that name servers may be queried in."""
 
     @cached_property
     def _resolver(self) -> dns.asyncresolver.Resolver:
-        resolver = dns.asyncresolver.Resolver(configure=self.resolver is None)
+        chosen = [(self.resolver, self.port)] if self.resolver else self.node_resolvers
+        resolver = dns.asyncresolver.Resolver(configure=not chosen)
         resolver.lifetime = QUERY_TIMEOUT
-        if self.resolver is not None:
-            resolver.nameservers = [self.resolver]
-            resolver.port = self.port
+        if chosen:
+            resolver.nameservers = [dns.nameserver.Do53Nameserver(address, port) for address, port in chosen]
         return resolver
 
     async def addresses(self, name: dns.name.Name) -> list[str]:
@@ -70,6 +77,8 @@ class Lookup:
         self, address: str, name: dns.name.Name, type_: RdataType, *, signed: bool = False
     ) -> dns.message.Message:
         """Sends a non-recursive query to the server at `address`. With `signed`, it asks for DNSSEC records too."""
+        if network := self.destinations.network_that_denies(address):
+            raise OSError(errno.EACCES, f"connections to {network} are denied")
         query = dns.message.make_query(name, type_, use_edns=0, want_dnssec=signed)
         query.flags &= ~dns.flags.RD
         response, _ = await dns.asyncquery.udp_with_fallback(query, address, QUERY_TIMEOUT, self.port)
@@ -90,7 +99,14 @@ def parent_not_found(error: Exception) -> Reason:
     """Why `Lookup.parent_servers` failed."""
     if isinstance(error, dns.resolver.NoRootSOA):  # the search for the parent zone went up to the root
         return Reason("resolver_without_root")
-    return Reason("parent_not_found", error=str(error))
+    return Reason("parent_not_found", error=error_text(error))
+
+
+def error_text(error: Exception) -> str | Reason:
+    """Why a query failed. A timeout, the usual cause, is a reason that can be translated."""
+    if isinstance(error, dns.exception.Timeout):
+        return Reason("no_answer", seconds=QUERY_TIMEOUT)
+    return str(error)
 
 
 async def check_parent_ds(node: Node, name: str, lookup: Lookup) -> ParentDs:

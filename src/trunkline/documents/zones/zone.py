@@ -73,6 +73,14 @@ class Zone(Document):
     move: Move | None = Field(
         None, description="the other provider, while a signed zone moves; `trunkline dnssec NAME` shows the next step"
     )
+    watch_delegation: bool = Field(
+        False, description="repeat `trunkline zone check` every ten minutes, and alert if it keeps finding a fault"
+    )
+    parent_server: ServerAddress | None = Field(
+        None,
+        description="IP address of a server of the parent zone, for that check; with a :port, the name servers are "
+        "queried at that port too. Default: looked up",
+    )
     primaries: tuple[ServerAddress, ...] = Field(
         (), description="IP addresses of the servers that the records are transferred from, with an optional :port"
     )

@@ -1,0 +1,147 @@
+"""Turns repeated checks of a zone's delegation into problems that begin and end.
+
+A fault counts only after several checks in a row have found it, and ends after as many have not. So a lost packet, or a
+change that has not reached all servers of the parent, is no alarm.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import NamedTuple
+from zlib import crc32
+
+from trunkline.reasons.reason import Reason, several
+
+INTERVAL = 600
+"""Seconds between two checks."""
+
+CONFIRMATION_INTERVAL = 60
+"""Seconds between two checks while a fault has just appeared or disappeared."""
+
+CONFIRMATIONS = 3
+"""The number of checks in a row after which a fault begins or ends."""
+
+MAX_INCOMPLETE_CHECKS = 6
+"""One more incomplete check in a row is a problem. They are an hour apart from first to last."""
+
+BROKEN = "delegation_broken"
+"""The code for faults that keep resolvers from resolving the zone."""
+
+FAULTY = "delegation_faulty"
+"""The code for the other faults."""
+
+UNCHECKED = "delegation_unchecked"
+"""The code for a delegation that could not be checked for a long time."""
+
+DS_FAULTS = ("parent_with_ds", "parent_with_other_ds")
+"""The codes of the reasons for DS records that do not match the zone's keys."""
+
+
+@dataclass(frozen=True, slots=True)
+class Fault:
+    """Something that is wrong with a delegation. `code` is BROKEN or FAULTY."""
+
+    code: str
+    reason: Reason
+
+    @property
+    def key(self) -> str:
+        """Identifies the fault from one check to the next. It ignores how a name server fails, which may vary."""
+        parameters = dict(self.reason.parameters)
+        names = parameters.get("names") or [parameters.get("name", "")]
+        return " ".join([self.code, self.reason.code, *names])
+
+
+@dataclass(frozen=True, slots=True)
+class Observation:
+    """What one check has found."""
+
+    reason: Reason
+    """The whole result, as `zone check` prints it."""
+    faults: Sequence[Fault] = ()
+    obstacle: Reason | None = None
+    """Why the check is incomplete; None if it is complete."""
+    has_nameservers: bool = True
+    """Whether the parent has answered the query for NS records. If so, only the DS records can be unknown."""
+
+    @property
+    def in_order(self) -> bool:
+        """Whether the check is complete and has found no fault."""
+        return not self.faults and self.obstacle is None
+
+
+class DelegationProblem(NamedTuple):
+    """All confirmed faults with one code. `keys` identify them, and `since` is when the oldest was confirmed."""
+
+    reason: Reason
+    keys: Sequence[str]
+    since: float
+
+
+@dataclass(frozen=True, slots=True)
+class DelegationState:
+    """What the checks of one zone have found so far. Times are in seconds since the epoch."""
+
+    checked: float
+    in_order: bool
+    reason: Reason
+    """The result of the last check."""
+    faults: Mapping[str, tuple[Fault, float]] = field(default_factory=dict)
+    """The confirmed faults by their keys, each with the time of its confirmation."""
+    contradictions: Mapping[str, int] = field(default_factory=dict)
+    """By the key of a fault: how many checks in a row have disagreed with `faults` about it."""
+    incomplete_checks: int = 0
+    """How many checks in a row were incomplete."""
+    incomplete_since: float = 0.0
+    obstacle: Reason | None = None
+    """Why the last check was incomplete."""
+
+    def next_check(self, zone: str) -> float:
+        """When the zone is due again. Regular checks are at times that follow from its name, so all nodes check it at
+        the same time, and zones are spread over the interval."""
+        if self.contradictions and self.obstacle is None:
+            return self.checked + CONFIRMATION_INTERVAL
+        into_interval = (self.checked - crc32(zone.encode())) % INTERVAL
+        return self.checked - into_interval + INTERVAL
+
+    def problems(self, zone: str) -> dict[str, DelegationProblem]:
+        """The problems to report, by their codes."""
+        problems = {}
+        for code in (BROKEN, FAULTY):
+            confirmed = [(fault, since) for fault, since in self.faults.values() if fault.code == code]
+            if confirmed:
+                cause = several([fault.reason for fault, _ in confirmed])
+                keys = [fault.key for fault, _ in confirmed]
+                oldest = min(since for _, since in confirmed)
+                problems[code] = DelegationProblem(Reason(code, zone=zone, cause=cause), keys, oldest)
+        if self.incomplete_checks > MAX_INCOMPLETE_CHECKS:
+            reason = Reason(UNCHECKED, zone=zone, at=self.incomplete_since, cause=self.obstacle)
+            problems[UNCHECKED] = DelegationProblem(reason, [UNCHECKED], self.incomplete_since)
+        return problems
+
+
+def after_check(before: DelegationState | None, observation: Observation, now: float) -> DelegationState:
+    """The state after one more check. `before` is None for the first check of a zone."""
+    state = DelegationState(now, observation.in_order, observation.reason, obstacle=observation.obstacle)
+    before = before or state
+    if observation.obstacle:
+        since = before.incomplete_since if before.incomplete_checks else now
+        state = replace(state, incomplete_checks=before.incomplete_checks + 1, incomplete_since=since)
+    if not observation.has_nameservers:  # perhaps this machine is cut off, so silent name servers prove nothing
+        return replace(state, faults=before.faults, contradictions=before.contradictions)
+
+    seen = {fault.key: fault for fault in observation.faults}
+    if observation.obstacle:
+        seen |= {key: fault for key, (fault, _) in before.faults.items() if fault.reason.code in DS_FAULTS}
+    faults = {key: (seen.get(key, fault), since) for key, (fault, since) in before.faults.items()}
+    contradictions = {}
+    for key in sorted(seen.keys() ^ before.faults.keys()):
+        count = before.contradictions.get(key, 0) + 1
+        if count < CONFIRMATIONS:
+            contradictions[key] = count
+        elif key in seen:
+            faults[key] = seen[key], now
+        else:
+            del faults[key]
+    return replace(state, faults=faults, contradictions=contradictions)
