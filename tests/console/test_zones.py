@@ -173,7 +173,8 @@ def test_records_of_dynamic_updates_are_shown_and_deleted(open_page: Open, conso
         page.get_by_role("button", name="Delete", exact=True).click()
         expect(page.get_by_role("cell", name="token")).to_have_count(0)
         apply(page, "tools.example")
-        after = client.get("zone", "tools.example").body
+        # The deletion has left the same message, so it does not prove that the draft is applied.
+        after = eventually(lambda: client.get("zone", "tools.example").body, lambda body: body["remark"])
         client.delete("zone", "tools.example")
     assert (after["remark"], after["dynamic_records"]) == ("typed meanwhile", [])
     assert after["updates"][0]["key"]["secret"] == key["secret"]
