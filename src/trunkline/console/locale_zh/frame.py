@@ -88,7 +88,6 @@ WORDS = {
     "Queries/s": "查询/秒",
     "no records": "无记录",
     "and {count} more lines": "另有 {count} 条线路",
-    "the zone's own records": "区域自身的记录",
     "New access domain": "新建接入域名",
     "Recent changes": "最近变化",
     "All events": "全部事件",
@@ -99,9 +98,6 @@ WORDS = {
     "Problems": "故障",
     "No problems: everything in use is available.": "没有故障：在用的地址、地址池和接入域名全部可用。",
     "Show {count} more": "再显示 {count} 个",
-    "Down, but still in answers": "不可用，但仍在应答中",
-    "Nothing to answer with": "无可用地址",
-    "Canvas": "拓扑",
     "{count} access domains": "{count} 个接入域名",
     "and {count} more access domains": "另有 {count} 个接入域名",
     # New access domain
