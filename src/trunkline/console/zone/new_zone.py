@@ -36,6 +36,8 @@ def first_zone(name: str, server: str, address: str) -> Zone:
     zone = read_document(Zone, {"name": name, "records": records}, locate=lambda path: "")
     if address:  # the node reports a mistake in it
         return zone
+    if zone.contents.problems:  # such as an invalid address; the node's refusal names the cause
+        return zone
     if problems := [Problem("", ADDRESS_FIELD, problem.reason) for problem in nameserver_problems(zone.contents)]:
         raise DocumentError(problems)
     return zone
