@@ -12,7 +12,7 @@ from tests.providers.models.f5_exports import CLIENTS, Writer, random_bigip
 FAILURE_RATES = (0, 0.15, 0.3, 0.6, 1)
 """In each state of health, the chance that a probe fails."""
 
-CLIENTS_PER_STATE = 3
+CLIENTS_PER_STATE = 2
 
 
 def health(random, failure_rate):

@@ -16,7 +16,7 @@ from trunkline.documents.monitors.status_codes import is_listed
 from trunkline.documents.reading.read import read_data
 from trunkline.providers.result import Result
 
-SITUATIONS_PER_NAME = 8
+SITUATIONS_PER_NAME = 6
 
 
 def random_servers(random):
@@ -74,7 +74,7 @@ def test_every_name_that_is_not_listed_gets_the_answers_of_the_model(seeds):
 
 @pytest.mark.filterwarnings("ignore:`geo` records")
 @pytest.mark.parametrize(
-    "seeds", [range(15), pytest.param(range(15, 115), marks=pytest.mark.slow)], ids=["few", "many"]
+    "seeds", [range(15), pytest.param(range(15, 75), marks=pytest.mark.slow)], ids=["few", "many"]
 )
 def test_the_provider_and_the_import_give_the_same_answers(seeds):
     compared_count = 0

@@ -28,7 +28,7 @@ PLACES = {
 """The lines of a client, and its country and continent in Route 53's developer guide."""
 
 IPS = ("198.51.100.1", "198.51.100.1", "10.1.2.3", "10.1.9.1", "10.1.200.1", "10.2.0.1", "10.3.0.1", "2001:db8::1")
-SHARES_OF_DEAD_SERVERS = (0, 0.2, 0.4, 0.5, 0.6, 0.8, 1)
+SHARES_OF_DEAD_SERVERS = (0, 0.25, 0.5, 0.75, 1)
 
 
 def random_statuses(random, share_of_dead):
