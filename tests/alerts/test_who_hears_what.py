@@ -29,11 +29,22 @@ from trunkline.node.publisher import EngineUpdate
 from trunkline.node.status_tracker import StatusTracker
 from trunkline.reasons.reason import Reason, text
 from trunkline.results.checks import TaskState
+from trunkline.snapshot.compile import Compiler
+from trunkline.snapshot.dead_ends import find_dead_ends
+from trunkline.snapshot.incidents import find_incidents
+from trunkline.snapshot.outages import find_outages
+from trunkline.snapshot.server_problems import critical_addresses
 
 MAIL = Channel(url="json://127.0.0.1/all")
 SMS = Channel(url="json://127.0.0.1/urgent", severity="critical")
 POOLS = Channel(url="json://127.0.0.1/pools", events=(Event.ADDR_POOL_UNAVAILABLE,))
 ROOMY = TextLimit(250, 32_768)
+
+
+def _critical(config: Config, availability: Availability) -> set[str]:
+    compiled = Compiler(given.carriers()).compile(config, availability)
+    outages = find_outages(compiled, availability, find_dead_ends(compiled, availability))
+    return critical_addresses(outages, find_incidents(compiled, availability, {}))
 
 
 class Site:
@@ -87,7 +98,8 @@ class Site:
                 verdicts[task] = replace(verdicts[task], lines=(*verdicts[task].lines, on_line))
         availability = Availability.of(config, verdicts)
         _, changes = self.tracker.take(EngineUpdate(self.now, config, availability, (), (), (), config.documents))
-        alerts = alerts_for(changes, Situation(config, availability), self.gate, self.now)
+        situation = Situation(config, availability, critical_addresses=lambda: _critical(config, availability))
+        alerts = alerts_for(changes, situation, self.gate, self.now)
         self.logged += (alert_of(alert_entry(alert)) for alert in alerts)
         return alerts
 
@@ -106,7 +118,8 @@ STORIES = {
     "a failover is one message, not one more for the pool": ("a,", ["a is down", "a is up again"]),
     "a silenced failure and its recovery": ("?a,?a a,?a,", []),
     "a silenced server flaps": ("?a a,?a,?a a,?a,?a a,?a,+600", []),
-    "a silenced server is degraded": ("?a a/http,?a a/http +60", []),
+    "a silenced standby is degraded": ("?b b/http,?b b/http +60", []),
+    "users get a silenced server that is degraded": ("?a a/http,?a a/http +60", ["a is degraded"]),
     "a silenced server is down for one line": ("?a a@mobile,?a a@mobile +60", []),
     "a failure outlasts its silence": ("?a a,a,", ["a is down", "a is up again"]),
     "a known failure outlasts its silence": ("a,?a a,a", ["a is down", "a is down"]),
@@ -205,6 +218,20 @@ def test_without_flapping_a_short_failure_on_one_line_is_sent_with_its_end() -> 
 def test_a_channel_gets_only_its_severity_or_events() -> None:
     assert Site().titles("a,a b,a,", SMS) == [f"b is down{NONE}", "b is up again"]
     assert Site().titles("a,", POOLS) == ["pool A is no longer available"]
+
+
+@pytest.mark.parametrize(
+    ("states", "titles"),
+    [
+        ("a/http,a/http +60,", ["a is degraded", "a is up again"]),
+        ("b/http,b/http +60,", []),
+        ("a@mobile,a@mobile +60,", []),
+        ("a,a b@mobile,a b@mobile +60", ["b is down for China Mobile"]),
+        ("?b a,?b a b@mobile,?b a b@mobile +60", ["b is down for China Mobile"]),
+    ],
+)
+def test_an_alert_is_critical_if_users_get_the_failing_server(states: str, titles: list[str]) -> None:
+    assert Site().titles(states, SMS) == titles
 
 
 def test_the_access_domains_of_a_pool_are_read_once_for_all_its_addresses() -> None:

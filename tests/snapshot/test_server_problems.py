@@ -33,6 +33,7 @@ T, U, D = ({"pool": name[0].upper(), "lines": [name]} for name in ("telecom", "u
 REFUSED = "(connection refused)"
 SILENCE = Silence(name="u", reason="cable", expires=0, by="ann")
 SILENCED = "silenced until 1970-01-01 00:00:00 UTC by ann: cable"
+SILENCED_FAILURE = f"connection refused; {SILENCED}"
 
 
 def names(count: int, *pools: Any, prefix: str = "n", **fields: Any) -> list[Document]:
@@ -125,6 +126,14 @@ def listed(documents: Config, down: Iterable[str], flapping: Mapping[str, Flaps]
             [*names(1, "U"), SILENCE],
             "u",
             ["n0.example.com is down", f"outage: no working server for n0.example.com: u down {REFUSED}"],
+        ),
+        (
+            [*names(1, T, U, D), override("u", "up", "it works"), SILENCE],
+            "u",
+            [
+                "failing_server: users of 1 access domain get a failing server: u failing (forced up: it works; "
+                f"checks fail ({SILENCED_FAILURE}))"
+            ],
         ),
         (names(3, "U", enabled=False), "u", [f"spare: u down {REFUSED}: no answer changes"]),
     ],

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence, Set
 from dataclasses import dataclass, field, replace
 from functools import cache, cached_property, partial
 from itertools import count
@@ -61,6 +61,8 @@ class Situation:
     """Whether a location on that line has a current, successful check result for that address."""
     moved_load: Callable[[Collection[str]], MovedLoad] = lambda failed: MovedLoad()
     """Returns the loads with and without the failure of these addresses."""
+    critical_addresses: Callable[[], Set[str]] = frozenset
+    """Returns the addresses whose failure is critical in the list of problems."""
 
     @cached_property
     def overloaded(self) -> Sequence[Load]:
@@ -106,7 +108,7 @@ def _alert(change: StatusChange, users: Users, impacts: _Impacts, config: Config
     impact = impacts.of(change, users)
     flapping_window = config.settings.alerts.flapping_seconds
     is_held_failure = change.status.held and event in BAD  # the brake keeps answers from reacting to it
-    is_critical = impact.without_server or is_held_failure
+    is_critical = impact.without_server or is_held_failure or impacts.reaches_users(change)
     severity = Severity.CRITICAL if is_critical else Severity.WARNING
     decision = gate.decide(change, severity, flapping_window)
     announces_flapping = decision.is_flapping and not decision.not_sent
@@ -174,6 +176,21 @@ class _Impacts:
         common_effect = effects.pop() if len(effects) == 1 else None
         loads = (*self._moved(change, users), *_overloads(users, situation))
         return Impact(domains_without_server, common_effect, loads)
+
+    def reaches_users(self, change: StatusChange) -> bool:
+        """Whether users still get a server that has failed in part, for some lines, or while it is forced up.
+
+        A complete failure is judged by `Impact.without_server`, so that its alert does not wait for the whole list of
+        problems.
+        """
+        stays_in_use = change.status.available or bool(change.status.lines)
+        if change.event not in BAD or not stays_in_use:
+            return False
+        return not self._critical_addresses.isdisjoint(_addresses(change, self._situation.config))
+
+    @cached_property
+    def _critical_addresses(self) -> Set[str]:
+        return self._situation.critical_addresses()
 
     def _moved(self, change: StatusChange, users: Users) -> tuple[Reason, ...]:
         """The sentence about the queries that the failed addresses had, if they had any."""

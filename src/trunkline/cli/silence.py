@@ -32,7 +32,7 @@ def silence(
 ) -> None:
     """Stop the alerts about a known failure of addresses for a time. Answers do not change.
 
-    An access domain without a working server still causes an alert. So does a failure that outlasts the silence.
+    An outage, or a failing server that users get, still causes an alert. So does a failure that outlasts the silence.
 
     For example: trunkline silence server-mobile --reason 'the carrier is on it' --for 4h
     """
@@ -50,7 +50,7 @@ def silence(
     result = client.apply(silences, why=reason)
     replaced = [change.key for change in result.documents if change.what == "changed"]
     lines = [
-        f"no alerts about {title_of(names)} until {format_time(expires)}, unless no working server is left",
+        f"no alerts about {title_of(names)} until {format_time(expires)}, except critical ones",
         *(f"this replaces the earlier silence of {name}" for name in replaced),
         f"to end the silence: trunkline unsilence {shell_arguments(*names)}",
     ]

@@ -51,7 +51,8 @@ LABELS = {
 }
 """Kind of problem → its label."""
 
-KINDS_TO_DRAIN = ("failing_server", "flapping", "failover", "spare")
+KINDS_TO_SILENCE = ("flapping", "failover", "spare")
+KINDS_TO_DRAIN = ("failing_server", *KINDS_TO_SILENCE)
 KINDS_TO_EDIT = ("failing_server", "overload")
 
 
@@ -139,7 +140,7 @@ def _draw_actions(ctx: PageContext, problem: ListedProblem) -> None:
         ui.button(t("Drain …"), on_click=on_page(partial(drain_address, ctx, name))).props("outline dense")
     if problem.kind == "silenced":
         ui.button(t("End silence"), on_click=on_page(partial(end_silence, ctx, name))).props("outline dense")
-    elif problem.kind in KINDS_TO_DRAIN:
+    elif problem.kind in KINDS_TO_SILENCE:
         ui.button(t("Silence …"), on_click=on_page(partial(silence_address, ctx, name))).props("outline dense")
     if problem.kind in KINDS_TO_EDIT and ctx.may_change("address"):
         ui.button(t("Edit …"), on_click=on_page(partial(open_form, ctx, "address", name))).props("outline dense")

@@ -83,6 +83,7 @@ from trunkline.runtime.supervise import restart_on_error
 from trunkline.snapshot.incidents import find_effects
 from trunkline.snapshot.moved_load import MovedLoad, moved_load
 from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity
+from trunkline.snapshot.server_problems import critical_addresses
 from trunkline.store.contract import Edit, Store
 
 
@@ -218,6 +219,7 @@ class Node:
             overloads=self.overload.overloads,
             is_reached=self._is_reached,
             moved_load=self._moved_load,
+            critical_addresses=self._critical_addresses,
         )
         self._event_log = EventLog(self._delivery, lambda: self.config, self.problems, node=name, situation=situation)
         """Turns changes of health, answers and problems into alerts and log entries."""
@@ -585,6 +587,10 @@ class Node:
     def _effects(self, addresses: Collection[str]) -> Mapping[str, Reason]:
         published = self.publisher.published
         return find_effects(published.compiled, published.availability, addresses)
+
+    def _critical_addresses(self) -> Set[str]:
+        published = self.publisher.published
+        return critical_addresses(published.outages, published.incidents)
 
     def _moved_load(self, failed: Collection[str]) -> MovedLoad:
         published = self.publisher.published

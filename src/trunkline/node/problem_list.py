@@ -17,7 +17,6 @@ from trunkline.results import problem_kinds as kinds
 from trunkline.results.problems import ListedProblem, ProblemList
 from trunkline.results.traffic import Load
 from trunkline.runtime.memory import Latest
-from trunkline.snapshot.outages import find_outages
 from trunkline.snapshot.server_problems import first_names, headline, server_problems
 
 MAINTENANCE_NOTICE = 7 * 86_400
@@ -80,7 +79,7 @@ class ProblemLister:
 
 def _examine(sources: ProblemSources) -> _ServerProblems:
     published = sources.published
-    outages = find_outages(published.compiled, published.availability, published.dead_ends)
+    outages = published.outages
     problems = server_problems(outages, published.incidents, sources.flapping, published.compiled.config)
     return _ServerProblems(problems, *headline(outages))
 

@@ -36,6 +36,7 @@ from trunkline.snapshot.compile import Compiled, Compiler
 from trunkline.snapshot.dead_ends import DeadEnds, find_dead_ends
 from trunkline.snapshot.format import whole
 from trunkline.snapshot.incidents import find_incidents
+from trunkline.snapshot.outages import Outage, find_outages
 from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity
 from trunkline.snapshot.snapshot import Snapshot, difference
 from trunkline.steering.brake import Frozen, RecentChanges, frozen_statuses
@@ -76,6 +77,11 @@ class EngineState:
     def dead_ends(self) -> DeadEnds:
         """The names that are answered with a CNAME record that leads to no address."""
         return find_dead_ends(self.compiled, self.availability)
+
+    @cached_property
+    def outages(self) -> list[Outage]:
+        """The names without a working server, by cause. Slow, so read it in a thread."""
+        return find_outages(self.compiled, self.availability, self.dead_ends)
 
     @cached_property
     def incidents(self) -> tuple[Incident, ...]:

@@ -56,6 +56,12 @@ def headline(outages: Sequence[Outage]) -> tuple[int, Reason | None]:
     return len(names), Reason("names_are_down", count=len(names), lines=lines, partly=partly or None)
 
 
+def critical_addresses(outages: Sequence[Outage], incidents: Sequence[Incident]) -> set[str]:
+    """The names of the addresses that cause an outage, or that users get although they fail."""
+    causes = {name for outage in outages for kind, name in outage.causes if kind == "address"}
+    return causes | {incident.name for incident in incidents if _is_answered(incident)}
+
+
 class _Rows:
     """Makes the rows for one configuration."""
 
@@ -129,11 +135,11 @@ class _Rows:
     def _kind_of(self, incident: Incident) -> Kind:
         if incident.state in ("drain", "forced_down"):
             return kinds.DRAIN
+        if _is_answered(incident):
+            return kinds.FAILING_SERVER
         is_silenced = incident.kind == "address" and incident.name in self._config.silences
         if is_silenced and incident.state != "held":  # only an operator can release the brake
             return kinds.SILENCED
-        if _is_answered(incident):
-            return kinds.FAILING_SERVER
         if incident.kind == "address" and incident.name in self._flapping:
             return kinds.FLAPPING
         return kinds.FAILOVER if incident.access_domains else kinds.SPARE

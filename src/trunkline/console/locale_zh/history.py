@@ -45,7 +45,7 @@ WORDS = {
     "Further addresses": "其他地址",
     "The preview uses the present health and traffic.": "预览依据当前的健康状态和流量。",
     "Also drained at that time: {names}": "届时同样被摘除：{names}",
-    "It causes no alert, unless no working server is left. Answers do not change.": "除非没有可用的服务器，否则该地址不再触发告警。应答不变。",
+    "It causes no alert, unless users get a failing server or none. Answers do not change.": "除非用户解析到故障服务器或没有可用的服务器，否则该地址不再触发告警。应答不变。",
     "Silence {name}": "静默 {name}",
     "Silence …": "静默…",
     "End silence": "结束静默",

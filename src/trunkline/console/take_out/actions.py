@@ -55,7 +55,7 @@ async def silence_address(ctx: PageContext, name: str) -> ApplyResult | None:
     t = ctx.t
 
     def draw(fields: Fields) -> Callable[[], Awaitable[ApplyResult]]:
-        Text("p", t("It causes no alert, unless no working server is left. Answers do not change."))
+        Text("p", t("It causes no alert, unless users get a failing server or none. Answers do not change."))
         read_reason = draw_reason(t, fields)
         duration = ui.select(durations(t), value=DEFAULT_SILENCE, label=t("Duration")).classes("wide")
 
