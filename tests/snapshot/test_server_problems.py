@@ -135,6 +135,14 @@ def listed(documents: Config, down: Iterable[str], flapping: Mapping[str, Flaps]
                 f"checks fail ({SILENCED_FAILURE}))"
             ],
         ),
+        (
+            [*names(2, "T", "U", "D", policy="sequence"), override("u", "drain", "disks")],
+            "t",
+            [
+                f"failover: t down {REFUSED}: 2 access domains moved to d",
+                "drain: u drained (disks): cannot replace t",
+            ],
+        ),
         (names(3, "U", enabled=False), "u", [f"spare: u down {REFUSED}: no answer changes"]),
     ],
 )

@@ -9,6 +9,7 @@ PROBLEM_LIST_REASONS = {
     "brake_holds": "切换保护暂缓了变更：{cause} | 请查看 `trunkline brake`",
     "failed_over": "{cause}：{count} 个接入域名已切换[到 {servers}]",
     "without_effect": "{cause}：应答不受影响",
+    "cannot_replace": "{cause}：无法接替 {servers}",
     "servers_down": "{servers} [对{lines:、}]异常[（{cause}）]",
     "servers_failing": "{servers} 检查失败[（{cause}）]",
     "servers_drained": "{servers} 已摘除[（{cause}）]",

@@ -10,6 +10,7 @@ PROBLEM_LIST = {
     "brake_holds": "the brake holds changes: {cause} | see `trunkline brake`",
     "failed_over": "{cause}: {count:access domain|access domains} moved[ to {servers}]",
     "without_effect": "{cause}: no answer changes",
+    "cannot_replace": "{cause}: cannot replace {servers}",
     "servers_down": "{servers} down[ for {lines:, }][ ({cause})]",
     "servers_failing": "{servers} failing[ ({cause})]",
     "servers_drained": "{servers} drained[ ({cause})]",

@@ -28,7 +28,7 @@ def server_problems(
 
     Each incident and each flapping address appears in one row, that of its worst effect.
     """
-    rows = _Rows(config, flapping)
+    rows = _Rows(config, flapping, incidents)
     unlisted: dict[Key, Incident] = {(incident.kind, incident.name): incident for incident in incidents}
     problems = []
     for outage in outages:
@@ -65,9 +65,10 @@ def critical_addresses(outages: Sequence[Outage], incidents: Sequence[Incident])
 class _Rows:
     """Makes the rows for one configuration."""
 
-    def __init__(self, config: Config, flapping: Mapping[str, Flaps]) -> None:
+    def __init__(self, config: Config, flapping: Mapping[str, Flaps], incidents: Sequence[Incident]) -> None:
         self._config = config
         self._flapping = flapping
+        self._failed_by_pool = _failed_by_pool(incidents, config)
 
     def of_outage(self, outage: Outage, incidents: Sequence[Incident]) -> ListedProblem:
         """The row that says which names are down, and because of which incidents."""
@@ -123,6 +124,8 @@ class _Rows:
             summary = Reason(code, count=count, cause=state)
         elif count:
             summary = Reason("failed_over", cause=state, count=count, servers=first_names(_replacements(incidents)))
+        elif widest.state not in ("degraded", "held") and (failed := self._failed_beside(incidents)):
+            summary = Reason("cannot_replace", cause=state, servers=first_names(failed))
         else:
             summary = Reason("without_effect", cause=state)
         flaps = self._flaps(incidents)
@@ -131,6 +134,11 @@ class _Rows:
             summary = self._config.silences[widest.name].added_to(summary)
         subject = min(incident.name for incident in incidents)
         return self._problem(kind, subject, summary, incidents, count, widest.examples)
+
+    def _failed_beside(self, incidents: Sequence[Incident]) -> list[str]:
+        """The servers that have failed over in access domains which also have these addresses."""
+        pools = {pool for name in _addresses(incidents) for pool in self._config.pools_of_address.get(name, ())}
+        return sorted({name for pool in pools for name in self._failed_by_pool.get(pool, ())})
 
     def _kind_of(self, incident: Incident) -> Kind:
         if incident.state in ("drain", "forced_down"):
@@ -169,6 +177,19 @@ class _Rows:
             access_domains=access_domains,
             examples=examples,
         )
+
+
+def _failed_by_pool(incidents: Sequence[Incident], config: Config) -> Mapping[str, Sequence[str]]:
+    """For each pool: a few servers whose users have moved, in access domains that have this pool.
+
+    Only the examples of each incident are examined, so that the time does not grow with the number of access domains.
+    """
+    failed: dict[str, list[str]] = {}
+    moved = [incident for incident in incidents if incident.kind == "address" and incident.access_domains]
+    for incident in [incident for incident in moved if not _is_answered(incident)][:MAX_DETAILED]:
+        for pool in {ref.pool for key in incident.examples for ref in config.access_domains[key].pools}:
+            failed.setdefault(pool, []).append(incident.name)
+    return failed
 
 
 def _is_answered(incident: Incident) -> bool:
