@@ -75,6 +75,12 @@ class TestWithNode:
         run("undrain", "--planned", "server-telecom")
         assert (names_of(gtm, "override"), names_of(gtm, "maintenance")) == (["server-telecom"], ["server-unicom"])
 
+    def test_undrain_after_the_end_of_a_drain_does_not_cancel_the_next_maintenance(self, run: Run, gtm: Client) -> None:
+        run("drain", "server-unicom", "--reason", "backup", "--at", "3h", "--for", "1h")
+        late = run("undrain", "server-unicom")
+        assert (late.exit_code, names_of(gtm, "maintenance")) == (4, ["server-unicom"])
+        assert "trunkline undrain --planned server-unicom" in " ".join(late.stderr.split())
+
     def test_enable_and_undrain_each_say_what_still_keeps_a_server_out(self, run: Run, gtm: Client) -> None:
         run("drain", "server-unicom", "--reason", "disks")
         for arguments in (("address", "server-unicom"), ("pool", "Unicom")):

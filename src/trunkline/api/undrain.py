@@ -16,7 +16,6 @@ from trunkline.control.documents.undrain import undrain
 from trunkline.control.roles import OPERATORS, VIEWERS
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.undrain import Undrain
-from trunkline.node.node import Node
 from trunkline.results.documents import ApplyResult, Plan
 
 router = V1Router("operations")
@@ -30,18 +29,18 @@ def _body_schema() -> dict[str, Any]:
     "POST /undrain", OPERATORS, "Put addresses back, all or none", response_model=ApplyResult, body=_body_schema
 )
 async def undrain_addresses(request: Writing) -> Response:
-    """Ends the drains and forced states of the addresses. If none of them has one, it cancels their next planned
-    maintenance. The status is 404 if there is nothing to end."""
-    result = await request.submit(await _read_change(request.http, request.node))
+    """Ends the drains and forced states of the addresses. With `planned` or `series`, it cancels their planned
+    maintenance instead. The status is 404 if there is nothing to end."""
+    result = await request.submit(await _read_change(request.http))
     return await respond_in_parts(result, etag=result.revision)
 
 
 @router.add("POST /plan/undrain", VIEWERS, "Plan putting addresses back", response_model=Plan, body=_body_schema)
 async def plan_undrain(request: Request, node: ThisNode, caller: Caller) -> Response:
     """Nothing is written. The ETag is the revision that the plan was compared with."""
-    result = await plan(node, await _read_change(request, node), caller)
+    result = await plan(node, await _read_change(request), caller)
     return await respond_in_parts(result, etag=result.revision)
 
 
-async def _read_change(request: Request, node: Node) -> Change:
-    return undrain(read_document(Undrain, await read_json(request), lambda path: ""), node.config)
+async def _read_change(request: Request) -> Change:
+    return undrain(read_document(Undrain, await read_json(request), lambda path: ""))

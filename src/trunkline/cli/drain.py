@@ -167,14 +167,12 @@ def _plan_maintenance(session: Session, names: Sequence[str], schedule: Maintena
     for change in result.documents:
         if change.what == "changed":
             lines.append(Text(f"this replaces the maintenance that was planned for {change.key}", "yellow"))
-    # Without --planned, undrain would end a present override, and leave the maintenance.
-    undrain = "trunkline undrain --planned" if _overrides(session.client, names) else "trunkline undrain"
     arguments = shell_arguments(*names)
     if schedule.repeat:
-        lines.append(f"to skip or end one occurrence: {undrain} {arguments}")
+        lines.append(f"to skip the next occurrence: trunkline undrain --planned {arguments}")
         lines.append(f"to end the series: trunkline undrain --series {arguments}")
     else:
-        lines.append(f"to cancel or end it: {undrain} {arguments}")
+        lines.append(f"to cancel it: trunkline undrain --planned {arguments}")
     session.print(result, lines)
 
 

@@ -29,7 +29,7 @@ def undrain(
     *,
     pools: Pools = None,
     planned: Annotated[
-        bool, typer.Option("--planned", help="Only cancel planned maintenance; a present drain continues.")
+        bool, typer.Option("--planned", help="Cancel the next planned maintenance; a present drain continues.")
     ] = False,
     series: Annotated[bool, typer.Option("--series", help="End repeated maintenance with all occurrences.")] = False,
     dry_run: DryRun = False,
@@ -39,7 +39,7 @@ def undrain(
 ) -> None:
     """Put addresses back: end their drain or forced state, so that health checks decide again.
 
-    If none of them is drained or forced, it cancels their next planned maintenance.
+    Planned maintenance stays, unless you add --planned or --series.
 
     For example: trunkline undrain server-mobile
     """

@@ -127,7 +127,7 @@ class DocumentClient(HttpConnection):
     def undrain(
         self, addresses: Sequence[str], *, planned: bool = False, series: bool = False, why: str = ""
     ) -> results.documents.ApplyResult:
-        """Atomically ends the overrides of these addresses. If none has one, or with `planned`, it cancels their next
+        """Atomically ends the overrides of these addresses. With `planned` it instead cancels their next
         planned maintenance, and with `series` all its occurrences. Raises NotFound if there is nothing to end."""
         body = {"addresses": [*addresses], "planned": planned, "series": series}
         return self.write(results.documents.ApplyResult, "POST", "/v1/undrain", {"why": why}, json=body)

@@ -10,10 +10,10 @@ from trunkline.documents.document import Name, Part
 
 
 class Undrain(Part):
-    """Ends the overrides of these addresses. If none of them has one, it cancels their next planned maintenance."""
+    """Ends the overrides of these addresses, or cancels their planned maintenance."""
 
     addresses: Annotated[tuple[Name, ...], Field(min_length=1)] = Field(description="the names of the addresses")
-    planned: StrictBool = Field(False, description="true: overrides stay, and only planned maintenance is cancelled")
+    planned: StrictBool = Field(False, description="true: overrides stay, and the next maintenance is cancelled")
     series: StrictBool = Field(
         False,
         description="true: maintenance is cancelled with all its occurrences; of the overrides, only the drain of a "

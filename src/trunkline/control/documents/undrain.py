@@ -13,14 +13,14 @@ from trunkline.errors import NotFound
 from trunkline.reasons.reason import Reason
 
 
-def undrain(request: Undrain, config: Config) -> Change:
+def undrain(request: Undrain) -> Change:
     """The change for the request. It is refused with NotFound if an address is unknown, or if there is nothing to end.
 
-    Whether it ends overrides or cancels maintenance is decided once, from `config`. Otherwise a request that loses a
-    race to end a drain would go on to cancel the next maintenance.
+    Maintenance is cancelled only on request. Otherwise an operator who ends a drain just after it has expired would
+    cancel the next one.
     """
     names = list(dict.fromkeys(request.addresses))
-    ends_overrides = not (request.planned or request.series) and any(name in config.overrides for name in names)
+    ends_overrides = not (request.planned or request.series)
 
     def derive(present: Config) -> Draft:
         for name in names:
@@ -59,4 +59,7 @@ def _nothing_to_end(names: list[str], request: Undrain, present: Config) -> Reas
         return Reason("nothing_planned", documents=addresses)
     reason = Reason("nothing_to_undrain", documents=addresses)
     disabled = [name for name in names if not present.addresses[name].enabled]
-    return reason.with_remedy(Reason("enable_address", name=disabled[0])) if disabled else reason
+    if disabled:
+        return reason.with_remedy(Reason("enable_address", name=disabled[0]))
+    planned = [name for name in names if name in present.maintenance]
+    return reason.with_remedy(Reason("cancel_planned", name=planned[0])) if planned else reason
