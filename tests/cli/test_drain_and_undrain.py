@@ -15,6 +15,7 @@ from trunkline.cli.options import read_later_time
 from trunkline.client import Client
 from trunkline.client.drains import planned_maintenance
 from trunkline.documents.maintenance import Maintenance
+from trunkline.results.documents import Plan
 from trunkline.results.traffic import Load, Loads
 
 BOTH = ("server-telecom", "server-unicom")
@@ -80,6 +81,19 @@ class TestWithNode:
         late = run("undrain", "server-unicom")
         assert (late.exit_code, names_of(gtm, "maintenance")) == (4, ["server-unicom"])
         assert "trunkline undrain --planned server-unicom" in " ".join(late.stderr.split())
+
+    @pytest.mark.parametrize(("options", "kind"), [((), "override"), (("--at", "3h", "--for", "1h"), "maintenance")])
+    def test_the_way_back_works_with_a_node_that_lacks_the_route(
+        self, run: Run, gtm: Client, monkeypatch: pytest.MonkeyPatch, options: tuple[str, ...], kind: str
+    ) -> None:
+        def plan_at_missing_route(client: Client, *arguments: object, **keywords: object) -> Plan:
+            return client.read(Plan, "POST", "/v1/plan/missing")
+
+        monkeypatch.setattr(Client, "plan_undrain", plan_at_missing_route)
+        way_back = command_after("to ", run("drain", *BOTH, "--reason", "racks", *options).stdout)
+        assert run(*way_back, "--dry-run").stdout.count("would end") == len(names_of(gtm, kind)) == 2
+        assert (run(*way_back).exit_code, names_of(gtm, kind)) == (0, [])
+        assert run(*way_back).exit_code == 4
 
     def test_enable_and_undrain_each_say_what_still_keeps_a_server_out(self, run: Run, gtm: Client) -> None:
         run("drain", "server-unicom", "--reason", "disks")

@@ -84,7 +84,7 @@ def _override_document(address: str, state: str, reason: str, duration: str | No
 
 
 def delete_each(client: NodeClient, kind: str, names: Sequence[str], reason: str) -> ApplyResult:
-    """Deletes the overrides or silences of these addresses. Raises NotFound if none of them has one."""
+    """Deletes the overrides, maintenance or silences of these addresses. Raises NotFound if none of them has one."""
     results: list[ApplyResult] = []
     for number, name in enumerate(names, 1):
         try:

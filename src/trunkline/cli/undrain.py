@@ -8,7 +8,15 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 from rich.text import Text
 
-from trunkline.cli.addresses import Addresses, Pools, chosen_addresses, require_address, statuses_of
+from trunkline.cli.addresses import (
+    Addresses,
+    Pools,
+    chosen_addresses,
+    delete_each,
+    require_address,
+    statuses_of,
+    title_of,
+)
 from trunkline.cli.changes import effect_of, print_change, render_moves
 from trunkline.cli.harm import Yes, confirm_harm, print_harm
 from trunkline.cli.options import AllNodes, DryRun, Reason
@@ -17,10 +25,14 @@ from trunkline.cli.schedule import describe_schedule
 from trunkline.cli.session import Session
 from trunkline.client import Client
 from trunkline.client.drains import planned_maintenance
+from trunkline.errors import NotFound
 from trunkline.results.documents import ApplyResult, ChangeKind, DocumentChange, Plan
 
 if TYPE_CHECKING:
     from trunkline.documents.maintenance import Maintenance
+
+MISSING_ROUTE = "there is no route "
+"""How the error begins with which a node of an earlier release responds."""
 
 
 def undrain(
@@ -47,7 +59,14 @@ def undrain(
     names = chosen_addresses(client, addresses, pools)
     for name in names:
         require_address(client, name)
-    plan = client.plan_undrain(names, planned=planned, series=series)
+    try:
+        plan = client.plan_undrain(names, planned=planned, series=series)
+    except NotFound as error:
+        if not str(error).startswith(MISSING_ROUTE):
+            raise
+        kind = "maintenance" if planned or series else "override"
+        _undrain_on_older_node(session, names, kind, reason, dry_run=dry_run, wait=wait)
+        return
     if dry_run:
         print_harm(plan.harm)
         lines = [f"would end: {_subject(change)}" for change in plan.documents]
@@ -64,6 +83,24 @@ def undrain(
 
     confirmed = confirm_harm(lambda: plan, yes=yes)
     print_change(session, client.undrain(names, planned=planned, series=series, why=reason), wait, render, confirmed)
+
+
+def _undrain_on_older_node(
+    session: Session, names: Sequence[str], kind: str, reason: str, *, dry_run: bool, wait: bool
+) -> None:
+    """Deletes the overrides or the maintenance one by one. Such a node has neither series nor a common preview."""
+    client = session.client
+    stored_names = {body["name"] for body in client.list(kind).body}
+    affected_names = [name for name in names if name in stored_names]
+    if not affected_names:
+        raise NotFound(f"nothing to end: no {kind} for {title_of(names)}")
+    if not dry_run:
+        print_change(session, delete_each(client, kind, affected_names, reason), wait)
+        return
+    plans = [client.plan_deletion(kind, name) for name in affected_names]
+    changes = tuple(change for plan in plans for change in plan.documents)
+    lines = [f"would end: {_subject(change)}" for change in changes]
+    session.print(client.replace(plans[0], documents=changes), [*lines, "dry run: nothing was changed"])
 
 
 def _render_preview(plan: Plan) -> Output:
