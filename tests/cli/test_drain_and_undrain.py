@@ -95,6 +95,14 @@ class TestWithNode:
         assert (run(*way_back).exit_code, names_of(gtm, kind)) == (0, [])
         assert run(*way_back).exit_code == 4
 
+    def test_an_earlier_export_does_not_restart_an_ended_occurrence(self, run: Run, gtm: Client) -> None:
+        fields = {"name": "server-unicom", "reason": "backup", "starts": time.time() - 60, "ends": time.time() + 3600}
+        exported = Maintenance(repeat="daily", time_zone="UTC", next_start=fields["starts"], **fields)
+        gtm.apply([exported])
+        eventually(lambda: names_of(gtm, "override"))
+        run("undrain", "server-unicom")
+        assert not gtm.apply([exported]).documents
+
     def test_enable_and_undrain_each_say_what_still_keeps_a_server_out(self, run: Run, gtm: Client) -> None:
         run("drain", "server-unicom", "--reason", "disks")
         for arguments in (("address", "server-unicom"), ("pool", "Unicom")):

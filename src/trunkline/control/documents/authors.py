@@ -66,7 +66,8 @@ def _maintenance_with_author(
     A series keeps its next start as long as its schedule stays the same. So applying a file again neither brings back
     a skipped occurrence, nor restarts one that an operator has ended.
     """
-    if stored and maintenance.next_start in (None, stored.next_start):
+    is_outdated = maintenance.next_start is None or maintenance.next_start.timestamp() <= now  # as in an old export
+    if stored and (is_outdated or maintenance.next_start == stored.next_start):
         next_start = stored.next_start if stored.schedule == maintenance.schedule else None
         maintenance = maintenance.model_copy(update={"next_start": next_start})
     occurrence = next(maintenance.occurrences(now), None)
