@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from typing import Any
 
 import httpx
@@ -29,7 +30,7 @@ OF_EACH_KIND: list[Document] = [
     domain(pools=["Global pool"]),
     CustomLine(name="office", networks=("10.9.0.0/16",)),
     override("server", "down"),
-    Silence(name="server", reason="known", expires=4e9),
+    Silence(name="server", reason="known", expires=time.time() + 86_400),
     Maintenance(name="server", reason="disks", starts="2999-01-01T02:00:00+08:00", ends="2999-01-01T04:00:00+08:00"),
     Location(name="here"),
     ContactGroup.model_validate({"name": "on-call", "channels": [{"url": "json://127.0.0.1:1/"}]}),

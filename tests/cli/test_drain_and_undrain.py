@@ -103,6 +103,10 @@ class TestWithNode:
         run("undrain", "server-unicom")
         assert not gtm.apply([exported]).documents
 
+    def test_a_silence_cannot_last_for_years(self, run: Run, gtm: Client) -> None:
+        assert "at most 90 days" in run("silence", "server-unicom", "--reason", "known", "--for", "91d").stderr
+        assert run("silence", "server-unicom", "--reason", "known", "--for", "90d").exit_code == 0
+
     def test_enable_and_undrain_each_say_what_still_keeps_a_server_out(self, run: Run, gtm: Client) -> None:
         run("drain", "server-unicom", "--reason", "disks")
         for arguments in (("address", "server-unicom"), ("pool", "Unicom")):

@@ -110,7 +110,8 @@ def run_json(run: Run, tutorial: None) -> Any:
 def test_a_command_prints_json(run_json: Any, gtm: Client, typed: str) -> None:
     gtm.put(NOBODY)
     if typed.startswith(("undrain", "unsilence")):
-        gtm.apply([override("server-unicom", "drain"), Silence(name="server-unicom", reason="known", expires=4e9)])
+        silence = Silence(name="server-unicom", reason="known", expires=gtm.node_time() + 3600)
+        gtm.apply([override("server-unicom", "drain"), silence])
     assert run_json(typed.replace("LAST", str(gtm.documents().revision)))
 
 

@@ -49,6 +49,7 @@ ALERT_REASONS = {
     "cancel_planned": "如需取消下一次维护：`trunkline undrain --planned {name}`",
     "nothing_planned": "{documents:、} 没有计划维护 | 如需结束摘除，请去掉这些选项",
     "enable_address": "{name} 已停用：`trunkline enable address {name}`",
+    "silence_too_long": "静默最长 {days} 天 | 请选择更早的结束时间，需要时再续期",
     "time_has_passed": "该时间已过 | 请填写更晚的时间",
     "repeat_needs_time_zone": "重复的维护需要时区 | 请添加 time_zone，例如 Asia/Shanghai 或 UTC",
     "longer_than_period": "维护持续到下一次开始，将永远不会结束 | 请缩短持续时间",

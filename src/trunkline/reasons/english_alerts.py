@@ -50,6 +50,7 @@ ALERTS = {
     "cancel_planned": "to cancel its next maintenance: `trunkline undrain --planned {name}`",
     "nothing_planned": "no maintenance is planned for {documents:, } | to end a drain, leave out the options",
     "enable_address": "{name} is disabled: `trunkline enable address {name}`",
+    "silence_too_long": "a silence lasts at most {days} days | choose an earlier end, and renew it if needed",
     "time_has_passed": "this time has passed | write a later one",
     "repeat_needs_time_zone": "repeated maintenance needs a time zone | add time_zone, such as Asia/Shanghai or UTC",
     "longer_than_period": "it would never end, because it lasts until its next start | make it shorter",

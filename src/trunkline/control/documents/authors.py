@@ -10,6 +10,12 @@ from trunkline.documents.silence import Silence
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
 
+MAX_SILENCE_DAYS = 90
+"""The longest silence. One that lasts for years would be forgotten, like one without an end."""
+
+CLOCK_TOLERANCE = 60
+"""Seconds by which the clock of a client that computes an end may be ahead."""
+
 
 def with_author(document: Document, config: Config, *, by: str, at: float) -> Document:
     """The object as it is stored when the author `by` writes it at the time `at`, in seconds since the epoch.
@@ -53,6 +59,9 @@ def _override_with_author(override: Override, stored: Override | None, author: s
 def _silence_with_author(silence: Silence, stored: Silence | None, author: str, now: float) -> Silence:
     if silence.expires <= now:
         raise DocumentError([Problem(f"silence {silence.name}", "expires", Reason("time_has_passed"))])
+    if silence.expires > now + MAX_SILENCE_DAYS * 86_400 + CLOCK_TOLERANCE:
+        reason = Reason("silence_too_long", days=MAX_SILENCE_DAYS)
+        raise DocumentError([Problem(f"silence {silence.name}", "expires", reason)])
     if stored and without_author(stored) == without_author(silence):
         return stored
     return silence.model_copy(update={"by": author, "since": now})
