@@ -103,6 +103,10 @@ class TestWithNode:
         run("undrain", "server-unicom")
         assert not gtm.apply([exported]).documents
 
+    def test_a_line_break_in_a_reason_does_not_begin_a_row_of_status(self, run: Run) -> None:
+        run("drain", "server-unicom", "--reason", "disks\ncritical  no row")
+        assert "(disks critical no row)" in run("status").stdout
+
     def test_a_silence_cannot_last_for_years(self, run: Run, gtm: Client) -> None:
         assert "at most 90 days" in run("silence", "server-unicom", "--reason", "known", "--for", "91d").stderr
         assert run("silence", "server-unicom", "--reason", "known", "--for", "90d").exit_code == 0

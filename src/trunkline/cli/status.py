@@ -101,7 +101,8 @@ def render(node: NodeStatus, listed: ProblemList, terminal: Console, now: float,
 
 def _problem_text(problem: ListedProblem, now: float, *, with_details: bool) -> Text:
     """One line: the severity, the summary, and how long the problem has lasted."""
-    text = Text.assemble((f"{problem.severity:8}", STYLES.get(problem.severity, "")), "  ", problem.summary)
+    summary = " ".join(problem.summary.split())  # a user's reason may have line breaks
+    text = Text.assemble((f"{problem.severity:8}", STYLES.get(problem.severity, "")), "  ", summary)
     if problem.since:
         text.append(f", for {duration(now - problem.since)}", "dim")
     for sentence in problem.because.splitlines() if with_details else ():
