@@ -89,6 +89,19 @@ async def test_a_silence_changes_no_answer_and_ends_with_an_alert(tmp_path: Path
     assert "silenced" not in posted["message"]
 
 
+async def test_a_silence_does_not_hide_a_failing_server_that_users_get(tmp_path: Path) -> None:
+    async with Webhook().serving() as hook, healthy(NodeHarness(tmp_path)) as harness:
+        group = ContactGroup(name="ops", channels=(Channel(url=hook.url),))
+        silence = Silence(name="left", reason="known", expires=time.time() + 3600)
+        forced_up = Override(name="left", state="up", reason="the monitor is wrong")
+        await harness.put(group, Settings(alert_groups=("ops",)), silence, forced_up)
+        await wait_until(lambda: "forced up" in harness.node.published.availability.addresses["left"].because)
+        harness.prober.set_result("192.0.2.1", DOWN)
+        await wait_until(hook.got.qsize)
+        assert harness.query("one.example.com") == {"192.0.2.1"}
+    assert hook.got.get_nowait()["type"] == "failure"
+
+
 async def test_undo_of_its_start_ends_maintenance(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         node = harness.node
