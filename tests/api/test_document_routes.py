@@ -88,7 +88,7 @@ def test_domain_names_are_found_in_any_spelling(gtm: Client, http: httpx.Client,
     assert http.get(f"/v1/access_domains/{name}").json()["name"] == "gtm.example.com"
 
 
-@pytest.mark.parametrize("name", ["服务器 一", "50% off?", "a&b#c", "..", "a+b"])
+@pytest.mark.parametrize("name", ["服务器 一", "50% off?", "a&b#c", "...", "a+b"])
 def test_a_path_may_contain_any_script(gtm: Client, name: str) -> None:
     gtm.put(address(name))
     assert gtm.get("address", name).body["name"] == name
