@@ -126,6 +126,9 @@ def test_a_range_shows_the_values_under_the_pointer_in_the_time_of_the_browser(
     page.get_by_role("button", name=week).click()
     expect(page.get_by_role("button", name=week)).to_have_attribute("aria-pressed", "true")
     expect(page.locator(".chart-times")).to_contain_text(re.compile(r"\d\d-\d\d "))
+    t = Translator(options["locale"][:2])
+    legend = t("average {average}, maximum {largest} at {when}", average=".+", largest=".+", when=".+")
+    expect(page.get_by_role("listitem").filter(has_text=re.compile(f"{line}.*{legend}"))).to_be_visible()
     with console.tutorial.node.client() as client:
         day = client.series(["line_queries"], ["telecom"], within="7d")
     known = [(index, value) for index, value in enumerate(day.series[0].values) if value is not None]
