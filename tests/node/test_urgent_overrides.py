@@ -105,3 +105,10 @@ async def test_override_is_reported_as_created_though_the_write_that_timed_out_h
         monkeypatch.setattr(node.documents, "write", write_without_response)
         result = await put(node, given.override("left", "down"))
         assert [(change.key, change.what) for change in result.documents] == [("left", "created")]
+
+
+async def test_override_that_bypasses_a_long_write_reports_its_harm(tmp_path: Path) -> None:
+    async with healthy(NodeHarness(tmp_path)) as harness, harness.node.writing:
+        result = await apply(harness.node, [given.override(name, "down") for name in ("left", "right")])
+        assert result.harm
+        assert "one.example.com/A" in result.harm.groups[0].examples

@@ -112,6 +112,7 @@ class _Submission:
             prepared = self.prepared
             if prepared is None and self._is_urgent():
                 prepared = await self._prepare(self._node.config)
+                self.prepared = prepared
             if prepared is None or not _has_only_overrides(prepared):
                 raise
             self.is_stored = False
