@@ -8,6 +8,7 @@ import pty
 import select
 import subprocess
 import sys
+from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
 
@@ -18,7 +19,9 @@ from tests.support.given import domain, zone
 from tests.support.node_process import NodeProcess
 from tests.support.processes import environment
 from tests.support.waiting import TIMEOUT
+from trunkline.cli import drain
 from trunkline.client import Client
+from trunkline.errors import NotReady
 
 pytestmark = pytest.mark.usefixtures("tutorial")
 
@@ -27,8 +30,11 @@ SERVERS = ("server-mobile", "server-telecom", "server-unicom")
 PROMPT = b"To continue, type"
 
 
-def on_terminal(node: NodeProcess, *arguments: str, answer: bytes) -> tuple[int, str]:
-    """Runs the command on a pseudo-terminal, and types the answer if it asks. Returns the exit code and the screen."""
+def on_terminal(
+    node: NodeProcess, *arguments: str, answer: bytes, meanwhile: Callable[[], object] = lambda: None
+) -> tuple[int, str]:
+    """Runs the command on a pseudo-terminal. If it asks, calls `meanwhile` and types the answer. Returns the exit code
+    and the screen."""
     user_side, command_side = pty.openpty()
     command = [sys.executable, "-m", "trunkline", *arguments, "--url", node.url, "--state", str(node.state)]
     streams = {"stdin": command_side, "stdout": command_side, "stderr": command_side}
@@ -39,6 +45,7 @@ def on_terminal(node: NodeProcess, *arguments: str, answer: bytes) -> tuple[int,
             while select.select([user_side], [], [], TIMEOUT)[0]:
                 screen += os.read(user_side, 4096)
                 if PROMPT in screen and answer:
+                    meanwhile()
                     os.write(user_side, answer)
                     answer = b""
         os.close(user_side)
@@ -72,6 +79,32 @@ def test_on_a_terminal_enter_alone_does_no_harm(node: NodeProcess, gtm: Client, 
         code, screen = on_terminal(node, *arguments, answer=b"\n")
         assert (code, PROMPT.decode() in screen) == (0, False), screen
     assert f"warning: {NAME} will stop resolving" in screen
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("command", ["disable Unicom", "drain server-unicom --reason disks"])
+def test_harm_that_grows_during_the_question_needs_a_new_answer(node: NodeProcess, gtm: Client, command: str) -> None:
+    revision = gtm.put(domain(NAME, ["Unicom"])).revision
+
+    def add_name() -> None:
+        gtm.put(domain("blog.example.com", ["Unicom"]))
+
+    code, screen = on_terminal(node, *command.split(), answer=f"{NAME}\n\n".encode(), meanwhile=add_name)
+    assert (code, gtm.documents().revision) == (14, revision + 1), screen
+    assert "type the number of names (2)" in screen
+
+
+def test_a_drain_without_a_preview_reports_its_harm(run: Run, gtm: Client, monkeypatch: pytest.MonkeyPatch) -> None:
+    def refuse(*_arguments: object) -> None:
+        raise NotReady("the node is starting")
+
+    gtm.put(domain(NAME, ["Unicom"]))
+    command = "drain", "server-unicom", "--reason", "disks"
+    warning = f"warning: {NAME} will have no working server"
+    assert run(*command).stderr.count(warning) == 1
+    gtm.delete("override", "server-unicom")
+    monkeypatch.setattr(drain, "preview_drain", refuse)
+    assert run(*command).stderr.count(warning) == 1
 
 
 def test_in_a_script_the_warning_and_the_undo_go_to_standard_error(run: Run, gtm: Client) -> None:

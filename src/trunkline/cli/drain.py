@@ -35,6 +35,7 @@ from trunkline.reasons.shell import shell_arguments
 
 if TYPE_CHECKING:
     from trunkline.documents.maintenance import Maintenance
+    from trunkline.results.harm import Harm
     from trunkline.results.status import OverrideStatus
 
 
@@ -84,12 +85,13 @@ def drain(
     if dry_run:
         _print_dry_run(session, names, schedule)
         return
-    _print_preview(session, names, schedule, yes=yes)
+    shown_harm = _print_preview(session, names, schedule, yes=yes)
     if schedule:
         _plan_maintenance(session, names, schedule)
         return
     earlier_overrides = _overrides(session.client, names)
     result = put_overrides(session.client, names, "drain", reason, duration, alert=alert)
+    print_harm(result.harm, shown_harm)
     for change in result.documents:
         if change.key in earlier_overrides:
             print_error(_replacement_notice(change.key, earlier_overrides[change.key]))
@@ -104,22 +106,26 @@ def _print_dry_run(session: Session, names: Sequence[str], schedule: Maintenance
     session.print(preview.plan, [*_render_preview(preview, schedule), summary])
 
 
-def _print_preview(session: Session, names: Sequence[str], schedule: Maintenance | None, *, yes: bool) -> None:
+def _print_preview(session: Session, names: Sequence[str], schedule: Maintenance | None, *, yes: bool) -> Harm | None:
     """Prints what the drain changes, with --json only its warnings, and asks on a terminal if it does harm. A drain
-    does not depend on its preview."""
+    does not depend on its preview. Returns the harm that was printed."""
     try:
         preview = preview_drain(session.client, names, schedule)
     except NotReady as error:
         print_error(f"no preview: {error}")
-        return
+        return None
     if session.as_json:
         overloads = [load.warning for load in preview.plan.traffic.addresses if load.warning]
         for warning in (*preview.plan.warnings, *overloads):
             print_error(f"warning: {warning}")
     else:
         session.print(None, _render_preview(preview, schedule))
-    confirmed = confirm_harm(lambda: preview.plan, yes=yes)
-    print_harm(preview.plan.harm, confirmed)
+    if preview.plan.harm is None:
+        return None
+    if confirmed := confirm_harm(lambda: preview_drain(session.client, names, schedule).plan, yes=yes):
+        return confirmed
+    print_harm(preview.plan.harm)
+    return preview.plan.harm
 
 
 def _render_preview(preview: DrainPreview, schedule: Maintenance | None) -> Output:

@@ -32,18 +32,25 @@ def confirm_harm(make_plan: Callable[[], Plan], *, yes: bool) -> Harm | None:
     """On a terminal, plans the change, and asks if it does harm. Returns the harm that the user has agreed to.
 
     Ends the command if the user does not agree. A change that cannot be planned is left to the write, which either
-    works without a plan, or fails with a better message.
+    works without a plan, or fails with a better message. The answer may take long, so the change is then planned again,
+    and other harm needs a new answer.
     """
-    from trunkline.results.harm import confirms  # slow to import
-
     if yes or not _is_interactive():
         return None
-    try:
-        harm = make_plan().harm
-    except (NotFound, NotReady):
-        return None
-    if harm is None:
-        return None
+    confirmed = None
+    with suppress(NotFound, NotReady):
+        while (harm := make_plan().harm) and not _has_same_size(harm, confirmed):
+            if confirmed:
+                print_error("the effect of this change is different now")
+            _ask(harm)
+            confirmed = harm
+    return confirmed
+
+
+def _ask(harm: Harm) -> None:
+    """Prints the harm, and ends the command unless the user types its confirmation."""
+    from trunkline.results.harm import confirms  # slow to import
+
     print_harm(harm)
     subject = "the name" if harm.count == 1 else "the number of names"
     print_error(f"To continue, type {subject} ({harm.confirmation}): ", end="")
@@ -56,12 +63,18 @@ def confirm_harm(make_plan: Callable[[], Plan], *, yes: bool) -> Harm | None:
     if not confirms(typed, harm.confirmation):
         print_error("not confirmed: nothing was changed")
         raise typer.Exit(NOT_CONFIRMED)
-    return harm
+
+
+def _has_same_size(harm: Harm, other: Harm | None) -> bool:
+    """Whether both have the same confirmation, and the same number of names with each effect."""
+    if other is None or other.confirmation != harm.confirmation:
+        return False
+    return {group.effect: group.count for group in harm.groups} == {group.effect: group.count for group in other.groups}
 
 
 def print_harm(harm: Harm | None, confirmed: Harm | None = None) -> None:
     """Prints the warnings, unless the user has just agreed to harm of the same size."""
-    if harm is None or (confirmed and confirmed.count == harm.count):
+    if harm is None or _has_same_size(harm, confirmed):
         return
     color = "red" if sys.stderr.isatty() and not os.environ.get("NO_COLOR") else None
     for group in harm.groups:

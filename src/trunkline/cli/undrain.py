@@ -81,7 +81,9 @@ def undrain(
         yield f"revision {result.revision}: {effect_of(result)}"
         yield from _render_remaining(client, names, is_in_effect=result.published)
 
-    confirmed = confirm_harm(lambda: plan, yes=yes)
+    confirmed = None
+    if plan.harm:
+        confirmed = confirm_harm(lambda: client.plan_undrain(names, planned=planned, series=series), yes=yes)
     print_change(session, client.undrain(names, planned=planned, series=series, why=reason), wait, render, confirmed)
 
 
