@@ -13,7 +13,7 @@ from tests.console.conftest import Open
 from tests.console.console_server import READY, TutorialConsole
 from tests.console.steps import IS_AS_WIDE_AS_THE_WINDOW
 from tests.console.translated_steps import CLIENT, agree, button, in_both_languages, preview, toast, type_to_confirm
-from tests.support.given import domain
+from tests.support.given import domain, records, zone
 from tests.support.waiting import eventually
 from trunkline.client import Client
 from trunkline.console.i18n import Translator
@@ -111,3 +111,24 @@ def test_a_lower_ttl_counts_the_old_one_and_is_found_in_events_by_its_url(
     expect(page.locator(".change-group").first).to_have_text(re.compile(summary))
     expect(page.get_by_label(t("From"), exact=True)).not_to_have_value("")
     assert page.evaluate(IS_AS_WIDE_AS_THE_WINDOW)
+
+
+@in_both_languages
+def test_a_new_zone_that_hides_records_asks_for_the_name(
+    open_page: Open, console: TutorialConsole, t: Translator
+) -> None:
+    node = console.tutorial.node
+    with node.client() as client:
+        client.put(zone("example.net", records("www.shop", "A", "192.0.2.7")))
+    page = open_page("/zones", **BROWSERS[t.language])
+    button(page, t("New zone")).click()
+    page.get_by_label(t("Name server address")).fill("192.0.2.53")
+    page.get_by_label(t("Domain name")).fill("shop.example.net")
+    page.keyboard.press("Enter")
+    question = page.get_by_role("alertdialog", name=t("Confirm the outage"))
+    expect(button(question, t("Create"))).to_be_disabled()
+    assert node.ask(CLIENT, "www.shop.example.net")
+    type_to_confirm(page, t, "www.shop.example.net")
+    button(question, t("Create")).click()
+    page.wait_for_url("**/zones/shop.example.net")
+    assert not node.ask(CLIENT, "www.shop.example.net")

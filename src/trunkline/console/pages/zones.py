@@ -14,10 +14,14 @@ from trunkline.console.parts.fields import Fields, fill_in
 from trunkline.console.parts.formatting import object_path
 from trunkline.console.parts.markup import html_tag
 from trunkline.console.parts.widgets import Text, search_input
+from trunkline.console.previews.harm import confirm_harm
 from trunkline.console.unsaved_input import leave_page
 from trunkline.console.zone.new_zone import NameServerInputs
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.zones.zone import Zone
+from trunkline.errors import DocumentError, NotReady
+from trunkline.results.documents import ChangeKind
+from trunkline.results.harm import Harm
 from trunkline.results.status import ZoneStatus
 
 
@@ -50,18 +54,20 @@ def _cells(row: ZoneStatus) -> tuple[str | Cell, ...]:
 async def _new_zone(ctx: PageContext) -> None:
     t = ctx.t
 
-    def draw(fields: Fields) -> Callable[[], Awaitable[str]]:
+    def draw(fields: Fields) -> Callable[[], Awaitable[str | None]]:
         name = fields.text("name", t("Domain name"), hint="example.com").props("autofocus")
         name_server = NameServerInputs(t, fields)
         hint = t("IP addresses, separated by commas. The records are then transferred from these servers.")
         primaries = fields.text("primaries", t("Primary servers"), hint=hint)
 
-        async def create() -> str:
+        async def create() -> str | None:
             if primary_servers := read_servers(primaries.value):
                 document = {"name": name.value.strip(), "primaries": primary_servers}
                 zone = read_document(Zone, document, locate=lambda path: "")
             else:
                 zone = name_server.zone(name.value)
+            if not await confirm_harm(t, await _harm_of(ctx, zone), t("Create")):
+                return None
             await ctx.write(ctx.client.put, zone, why=t("new zone, created in the console"), expected=0)
             return zone.name
 
@@ -70,6 +76,16 @@ async def _new_zone(ctx: PageContext) -> None:
 
     if name := await fill_in(ctx, t("New zone"), t("Create"), draw):
         leave_page(object_path("zone", name))
+
+
+async def _harm_of(ctx: PageContext, zone: Zone) -> Harm | None:
+    """The harm of a new zone, which may hide records of its parent. The write refuses an invalid or existing zone."""
+    try:
+        plan = await ctx.call(ctx.client.plan, [zone])
+    except (DocumentError, NotReady):
+        return None
+    is_new = any(change.what == ChangeKind.CREATED for change in plan.documents)
+    return plan.harm if is_new else None
 
 
 PAGE = Page("/zones", "Zones", "dns", build, position=13, group=Group.OBJECTS)
