@@ -29,7 +29,7 @@ from trunkline.results.documents import RecordedChange
             [("name", "", "a"), ("enabled", "", "true")],
         ),
         ("settings", {"dns": {"nsid": True}}, {"dns": {"cookies": True}}, [("dns.nsid", "true", "false")]),
-        ("pool", {"name": "a"}, {"name": "a", "addresses": ["x"]}, [("addresses.x", "", "x")]),
+        ("pool", {"name": "a"}, {"name": "a", "addresses": ["x"]}, [("address x", "", "x")]),
         (
             "contact_group",
             {"name": "a", "channels": [{"title": "chat", "url": "json://127.0.0.1/s3cret"}]},

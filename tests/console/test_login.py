@@ -89,8 +89,8 @@ def test_a_cookie_from_before_the_login_is_not_valid_afterwards(console: Tutoria
         person.get("/login")
         planted = dict(person.cookies)
         person.post("/session", data={"token": console.token})
-        assert "gtm.example.com" in person.get("/").text
-    assert "gtm.example.com" not in httpx.get(f"{console.url}/", cookies=planted).text
+        assert "gtm.example.com" in person.get("/domains").text
+    assert "gtm.example.com" not in httpx.get(f"{console.url}/domains", cookies=planted).text
 
 
 @pytest.mark.parametrize(("by", "secure"), [("http", False), ("https", True)])

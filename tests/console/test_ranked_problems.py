@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import re
 import socket
+import threading
 from collections.abc import Iterator
-from contextlib import ExitStack
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 
+import dns.message
 import httpx
 import pytest
 from playwright.sync_api import Browser, Page, ViewportSize, expect
@@ -79,6 +81,26 @@ def documents(port: int) -> list[Document]:
     ]
 
 
+@contextmanager
+def steady_queries(node: Node, name: str) -> Iterator[None]:
+    """Ten queries a second, so that an overload lasts however long the tests take."""
+    query = dns.message.make_query(name, "A").to_wire()
+    has_ended = threading.Event()
+
+    def send() -> None:
+        with socket.socket(type=socket.SOCK_DGRAM) as sender:
+            while not has_ended.wait(0.1):
+                sender.sendto(query, (node.host, node.dns))
+
+    thread = threading.Thread(target=send)
+    thread.start()
+    try:
+        yield
+    finally:
+        has_ended.set()
+        thread.join()
+
+
 @pytest.fixture(scope="module")
 def scene(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Scene]:
     state = tmp_path_factory.mktemp("problems") / "state"
@@ -93,11 +115,10 @@ def scene(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Scene]:
         eventually(node.is_ready)
         client = stack.enter_context(node.client())
         client.apply(documents(port))
+        stack.enter_context(steady_queries(node, "busy.example.com"))
         url = stack.enter_context(running_console(f"http://127.0.0.1:{node.http}", state))
 
         def wait_for_answer(name: str, server: str) -> None:
-            for _ in range(30):
-                node.ask(CLIENT, "busy.example.com")
             eventually(lambda: node.ask(CLIENT, f"{name}.example.com") == {IPS[server]})
 
         eventually(lambda: all(row.checks for row in client.checks(["dead", "primary", "standby", "shaky"])))

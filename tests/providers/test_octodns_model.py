@@ -73,9 +73,7 @@ def test_every_name_that_is_not_listed_gets_the_answers_of_the_model(seeds):
 
 
 @pytest.mark.filterwarnings("ignore:`geo` records")
-@pytest.mark.parametrize(
-    "seeds", [range(15), pytest.param(range(15, 75), marks=pytest.mark.slow)], ids=["few", "many"]
-)
+@pytest.mark.parametrize("seeds", [range(15), pytest.param(range(15, 75), marks=pytest.mark.slow)], ids=["few", "many"])
 def test_the_provider_and_the_import_give_the_same_answers(seeds):
     compared_count = 0
     for seed in seeds:
