@@ -31,13 +31,16 @@ router = V1Router()
 
 
 async def _lookup(
+    request: Request,
     resolver: Annotated[str | None, Query(description="the IP address of a resolver; default: the system's")] = None,
     parent: Annotated[
         str | None, Query(description="the IP address of a server of the parent zone; default: looked up")
     ] = None,
     port: Annotated[int, Query(ge=1, le=65535, description="the port of all these servers")] = 53,
 ) -> Lookup:
-    return Lookup(_optional_address("resolver", resolver), _optional_address("parent", parent), port)
+    resolver = _optional_address("resolver", resolver)
+    parent = _optional_address("parent", parent)
+    return Lookup(resolver, parent, port, destinations=request.app.state.destinations)
 
 
 LookupParameters = Annotated[Lookup, Depends(_lookup)]
@@ -49,12 +52,12 @@ RecordType = Annotated[
 
 
 @router.add("GET /zones/{name:path}/delegation", VIEWERS, "Check the delegation of a zone", tags=["diagnostics"])
-async def read_delegation(request: Request, node: ThisNode, name: str, lookup: LookupParameters) -> Delegation:
+async def read_delegation(node: ThisNode, name: str, lookup: LookupParameters) -> Delegation:
     """Queries the servers of the parent zone, and then each name server that the parent or the zone itself lists.
     Without parameters, it queries like the watch: with the zone's `parent_server`, and the resolvers of the node."""
     zone = hosted_zone(node.config, name_in_path(name))
-    if lookup == Lookup():
-        lookup = lookup_for(node, zone, request.app.state.destinations)
+    if lookup == Lookup(destinations=lookup.destinations):
+        lookup = lookup_for(node, zone, lookup.destinations)
     return await check_delegation(node, zone.name, lookup)
 
 

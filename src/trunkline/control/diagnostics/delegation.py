@@ -107,10 +107,14 @@ def _judge(zone: Zone, at_parent: _AtParent, servers: Sequence[NameServer]) -> O
     breaking = ("parent_without_ns", *DS_FAULTS) if is_served_here else ("parent_without_ns",)
     faults = [Fault(BROKEN if problem.code in breaking else FAULTY, problem) for problem in problems]
     delegated_servers = [server for server in servers if server.name in at_parent.nameservers]
-    if delegated_servers and all(server.reason.code in SERVER_FAILS for server in delegated_servers):
+    if delegated_servers and all(map(_fails_at_all_addresses, delegated_servers)):
         faults.append(Fault(BROKEN, Reason("no_nameserver_answers")))
     has_nameservers = bool(at_parent.nameservers) or at_parent.obstacle is None
     return Observation(reason, faults, at_parent.obstacle, has_nameservers)
+
+
+def _fails_at_all_addresses(server: NameServer) -> bool:
+    return server.reason.code in SERVER_FAILS and server.serial is None
 
 
 def _without_faults(zone_ns: tuple[str, ...], servers: Sequence[NameServer]) -> Reason:
@@ -140,7 +144,8 @@ async def _query_parent(zone: Zone, keys: ZoneKeys | None, lookup: parent_zone.L
             if ds_records is None:
                 return _AtParent(delegated, glue_problems, Reason("parent_ds_unknown", address=address))
             return _AtParent(delegated, [*_ds_problems(zone, keys, ds_records), *glue_problems])
-        if response.rcode() in (dns.rcode.NXDOMAIN, dns.rcode.NOERROR):
+        is_authoritative = response.flags & dns.flags.AA  # a lame server refers to other servers
+        if is_authoritative and response.rcode() in (dns.rcode.NXDOMAIN, dns.rcode.NOERROR):
             return _AtParent(problems=[Reason("parent_without_ns", name=zone.name)])
     return _AtParent(obstacle=Reason("parent_silent"))
 
@@ -196,7 +201,8 @@ def _differences(delegated: frozenset[str], listed: Sequence[str]) -> list[Reaso
 
 
 async def _check_server(zone: Zone, server: str, lookup: parent_zone.Lookup) -> NameServer:
-    """Queries each address of a name server. The first address that does not answer correctly decides the result."""
+    """Queries each address of a name server. The first address that does not answer correctly decides the reason.
+    The serial is None if no address answers."""
     addresses = await addresses_of_server(zone, server, lookup)
     failure = None if addresses else Reason("nameserver_unresolved")
     serial = None
@@ -208,12 +214,13 @@ async def _check_server(zone: Zone, server: str, lookup: parent_zone.Lookup) -> 
             if isinstance(error, OSError) and error.errno in CANNOT_SEND:
                 skipped += (address,)
                 continue
-            failure = Reason("nameserver_silent", address=address, error=parent_zone.error_text(error))
-            break
+            failure = failure or Reason("nameserver_silent", address=address, error=parent_zone.error_text(error))
+            continue
         soa_set = next((rrset for rrset in response.answer if rrset.rdtype is RdataType.SOA), None)
         if not response.flags & dns.flags.AA or not soa_set:
-            failure = Reason("nameserver_not_authoritative", address=address, rcode=dns.rcode.to_text(response.rcode()))
-            break
+            rcode = dns.rcode.to_text(response.rcode())
+            failure = failure or Reason("nameserver_not_authoritative", address=address, rcode=rcode)
+            continue
         serial = soa_set[0].serial
     reason = failure or Reason("nameserver_answers")
     if skipped and not failure:

@@ -81,7 +81,10 @@ class Lookup:
             raise OSError(errno.EACCES, f"connections to {network} are denied")
         query = dns.message.make_query(name, type_, use_edns=0, want_dnssec=signed)
         query.flags &= ~dns.flags.RD
-        response, _ = await dns.asyncquery.udp_with_fallback(query, address, QUERY_TIMEOUT, self.port)
+        try:
+            response, _ = await dns.asyncquery.udp_with_fallback(query, address, QUERY_TIMEOUT, self.port)
+        except EOFError:
+            raise ConnectionError("it closed the TCP connection") from None
         return response
 
     async def parent_servers(self, origin: dns.name.Name) -> list[str]:
