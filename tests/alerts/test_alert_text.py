@@ -1,5 +1,6 @@
 """Alerts as one message: within the service's limit, the most important first, nothing left out silently."""
 
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -10,6 +11,8 @@ from tests.alerts.sent_alerts import alert
 from trunkline.alerts.limits import TextLimit, characters, json_bytes, sms_size, utf8_bytes
 from trunkline.alerts.text import Alert, message_of_all
 from trunkline.documents.contact_group import Event, LanguageCode
+from trunkline.health.events import AlertReasons
+from trunkline.reasons.reason import Reason
 
 ROOMY = TextLimit(250, 32_768)
 SMS = TextLimit(0, 160, sms_size)
@@ -124,3 +127,10 @@ def test_every_message_fits_and_contains_trunkline(
     assert limit.size(whole) <= limit.body
     assert len(message.title) <= (limit.title or 240)
     assert (message.title or message.body).startswith("trunkline: ")
+
+
+def test_an_alert_that_cannot_be_translated_is_sent_in_english() -> None:
+    reasons = AlertReasons(Reason("test_title"), Reason("document", kind=5, name="a"))  # Chinese expects a word
+    untranslatable = replace(alert(1, title="a test", body="5 a"), reasons=reasons)
+    message = message_of_all([untranslatable], ROOMY, "zh")
+    assert (message.title, message.body.splitlines()[0]) == ("trunkline: a test", "5 a")

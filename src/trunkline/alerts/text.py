@@ -19,6 +19,7 @@ from trunkline.alerts.limits import TextLimit
 from trunkline.documents.contact_group import BAD, Event, LanguageCode, Severity
 from trunkline.health.events import AlertReasons, Message
 from trunkline.reasons.reason import Language, Reason
+from trunkline.runtime.logs import log
 
 
 @dataclass(frozen=True, slots=True)
@@ -78,10 +79,15 @@ class Alert:
         return self.event in BAD and self.severity is Severity.CRITICAL
 
     def written_in(self, language: Language) -> Self:
-        """The alert with title and body in that language. An alert without `reasons` stays in English."""
+        """The alert with title and body in that language. An alert stays in English if it has no `reasons`, or if
+        they cannot be translated."""
         if self.reasons is None:
             return self
-        return replace(self, title=language(self.reasons.title), body=language(self.reasons.body))
+        try:
+            return replace(self, title=language(self.reasons.title), body=language(self.reasons.body))
+        except Exception as error:  # otherwise all alerts of the same message would be lost
+            log.error(f"internal error: the alert `{self.title}` cannot be translated", exc_info=error)
+            return self
 
 
 MAX_TITLE = 240
