@@ -111,6 +111,21 @@ class TestWithNode:
         assert "at most 90 days" in run("silence", "server-unicom", "--reason", "known", "--for", "91d").stderr
         assert run("silence", "server-unicom", "--reason", "known", "--for", "90d").exit_code == 0
 
+    @pytest.mark.parametrize(
+        ("command", "unknown"),
+        [
+            ("silence", {"newer_section": []}),
+            ("drain --at 02:00 --repeat daily", {"pools": [{"name": "P", "newer_field": 1}]}),
+        ],
+    )
+    def test_a_node_that_lacks_the_feature_needs_an_upgrade(
+        self, run: Run, monkeypatch: pytest.MonkeyPatch, command: str, unknown: dict[str, list[object]]
+    ) -> None:
+        apply = Client.apply
+        monkeypatch.setattr(Client, "apply", lambda client, documents, why: apply(client, unknown))
+        refused = run(*command.split(), "server-unicom", "--reason", "racks", "--for", "1h")
+        assert (refused.exit_code, "upgrade it" in refused.stderr, "unknown" in refused.stderr) == (3, True, False)
+
     def test_enable_and_undrain_each_say_what_still_keeps_a_server_out(self, run: Run, gtm: Client) -> None:
         run("drain", "server-unicom", "--reason", "disks")
         for arguments in (("address", "server-unicom"), ("pool", "Unicom")):

@@ -16,10 +16,12 @@ from trunkline.cli.node_client import NodeClient
 from trunkline.cli.options import DURATION_EXAMPLES, read_duration
 from trunkline.cli.output import first_names
 from trunkline.client import Client
-from trunkline.errors import DocumentError, NotFound
+from trunkline.errors import DocumentError, NotFound, Problem
+from trunkline.reasons.reason import text
 from trunkline.reasons.shell import shell_arguments, shell_word
 
 if TYPE_CHECKING:
+    from trunkline.documents.document import Document
     from trunkline.documents.pool import Override
     from trunkline.results.documents import ApplyResult, Plan
     from trunkline.results.status import AddressStatus
@@ -81,6 +83,18 @@ def _override_document(address: str, state: str, reason: str, duration: str | No
     expires = None if duration is None else now + read_duration(duration)
     fields = {"name": address, "state": state, "reason": reason, "expires": expires}
     return read_document(Override, fields, lambda path: f"override {address}")
+
+
+def apply_feature(client: NodeClient, documents: Sequence[Document], reason: str, feature: str) -> ApplyResult:
+    """Writes documents that a command has made. If the node does not know their section or a field, the error says
+    that it is too old for `feature`."""
+    try:
+        return client.apply(documents, why=reason)
+    except DocumentError as error:
+        if not any(problem.message.startswith(("unknown section", "unknown field")) for problem in error.problems):
+            raise
+        too_old = text(f"the node is too old for {feature}", "upgrade it")
+        raise DocumentError([Problem("", "", too_old)]) from None
 
 
 def delete_each(client: NodeClient, kind: str, names: Sequence[str], reason: str) -> ApplyResult:

@@ -15,6 +15,7 @@ from trunkline.cli.addresses import (
     Duration,
     OverrideReason,
     Pools,
+    apply_feature,
     chosen_addresses,
     put_overrides,
     require_address,
@@ -168,7 +169,8 @@ def _replacement_notice(name: str, earlier: OverrideStatus) -> str:
 def _plan_maintenance(session: Session, names: Sequence[str], schedule: Maintenance) -> None:
     """Plans the same maintenance for all these addresses, in one revision."""
     maintenances = [schedule.model_copy(update={"name": name}) for name in names]
-    result = session.client.apply(maintenances, why=schedule.reason)
+    feature = "repeated maintenance" if schedule.repeat else "planned maintenance"
+    result = apply_feature(session.client, maintenances, schedule.reason, feature)
     lines: list[Text | str] = [f"{title_of(names)} will be drained {describe_schedule(schedule)}"]
     for change in result.documents:
         if change.what == "changed":

@@ -10,6 +10,7 @@ from trunkline.cli.addresses import (
     Addresses,
     OverrideReason,
     Pools,
+    apply_feature,
     chosen_addresses,
     delete_each,
     require_address,
@@ -47,7 +48,7 @@ def silence(
     expires = client.node_time() + seconds
     fields = {"reason": reason, "expires": expires}
     silences = [read_document(Silence, {"name": name, **fields}, lambda path: Silence.kind) for name in names]
-    result = client.apply(silences, why=reason)
+    result = apply_feature(client, silences, reason, "silences")
     replaced = [change.key for change in result.documents if change.what == "changed"]
     lines = [
         f"no alerts about {title_of(names)} until {format_time(expires)}, except critical ones",
