@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import time
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from functools import cache, partial
 from threading import Lock
 
 from trunkline.documents.config import Config
@@ -17,6 +18,7 @@ from trunkline.results import problem_kinds as kinds
 from trunkline.results.problems import ListedProblem, ProblemList
 from trunkline.results.traffic import Load
 from trunkline.runtime.memory import Latest
+from trunkline.snapshot.outages import names_that_depend_on
 from trunkline.snapshot.server_problems import first_names, headline, server_problems
 
 MAINTENANCE_NOTICE = 7 * 86_400
@@ -42,6 +44,8 @@ class _ServerProblems:
     problems: Sequence[ListedProblem]
     names_down: int
     headline: Reason | None
+    outage_without: Callable[[frozenset[str]], Reason | None]
+    """`_outage_without` for this publication, with a cache."""
 
 
 class ProblemLister:
@@ -60,7 +64,7 @@ class ProblemLister:
             *_node_problems(sources),
             *_brake(sources.published, servers.problems),
             *_overloads(sources),
-            *_maintenance(sources.config, time.time()),
+            *_maintenance(sources.config, time.time(), servers),
         ]
         problems.sort(key=kinds.rank)
         names_down = servers.names_down
@@ -81,7 +85,13 @@ def _examine(sources: ProblemSources) -> _ServerProblems:
     published = sources.published
     outages = published.outages
     problems = server_problems(outages, published.incidents, sources.flapping, published.compiled.config)
-    return _ServerProblems(problems, *headline(outages))
+    return _ServerProblems(problems, *headline(outages), cache(partial(_outage_without, published)))
+
+
+def _outage_without(published: EngineState, addresses: frozenset[str]) -> Reason | None:
+    """Which names would have no working server without these addresses; None if there are none."""
+    names = names_that_depend_on(addresses, published.compiled, published.availability)
+    return Reason("no_working_server", name=min(names), more=len(names) - 1 or None) if names else None
 
 
 def _with_disabled_names(names_down: int, disabled: Reason) -> tuple[int, Reason]:
@@ -121,7 +131,7 @@ def _overloads(sources: ProblemSources) -> Iterator[ListedProblem]:
             )
 
 
-def _maintenance(config: Config, now: float) -> Iterator[ListedProblem]:
+def _maintenance(config: Config, now: float, servers: _ServerProblems) -> Iterator[ListedProblem]:
     """The work that starts soon, the earliest first. Addresses with the same start and reason share a row."""
     addresses_by_work: dict[tuple[float, str], list[str]] = {}
     for maintenance in config.maintenance.values():
@@ -130,5 +140,6 @@ def _maintenance(config: Config, now: float) -> Iterator[ListedProblem]:
             addresses_by_work.setdefault((starts, maintenance.reason), []).append(maintenance.name)
     for (starts, why), names in sorted(addresses_by_work.items()):
         names.sort()
-        summary = Reason("maintenance_starts", servers=first_names(names), at=starts, why=why)
+        outage = servers.outage_without(frozenset(names))
+        summary = Reason("maintenance_starts", servers=first_names(names), at=starts, why=why, outage=outage)
         yield kinds.MAINTENANCE.problem(names[0], summary, addresses=names)

@@ -20,7 +20,7 @@ PROBLEM_LIST_REASONS = {
     "flaps": "{minutes} 分钟内变化 {count} 次",
     "incident": "{name}[（{endpoint}）]：{cause}；{effect}",
     "not_answering": "节点未应答 DNS 查询：{cause}",
-    "maintenance_starts": "{servers} 将于 {at} 开始维护：{why}",
+    "maintenance_starts": "{servers} 将于 {at} 开始维护：{why}[；按当前的健康状态，届时 {outage}]",
     "disabled_names": "{name} [及另外 {more:,} 个域名]已停用且没有记录，但仍有查询",
     "disabled_names_advice": "请启用该接入域名、在区域中为其添加记录，或将其删除",
     "disabled_names_title": "已停用的域名仍有查询",

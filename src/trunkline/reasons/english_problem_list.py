@@ -21,7 +21,8 @@ PROBLEM_LIST = {
     "flaps": "{count:change|changes} in {minutes} min",
     "incident": "{name}[ ({endpoint})]: {cause}; {effect}",
     "not_answering": "the node does not answer DNS queries: {cause}",
-    "maintenance_starts": "maintenance of {servers} starts at {at}: {why}",
+    "maintenance_starts": "maintenance of {servers} starts at {at}: {why}"
+    "[; with the present health, that leaves {outage}]",
     "disabled_names": "disabled, without records, and still queried: {name}[ and {more:,} more]",
     "disabled_names_advice": "enable the access domain, add records for its name to the zone, or delete it",
     "disabled_names_title": "disabled names are still queried",

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence, Set
 from dataclasses import dataclass, field
+from functools import cache
 from itertools import chain
 
 from trunkline.documents.access_domain import AccessDomain
@@ -43,6 +44,25 @@ def find_outages(compiled: Compiled, availability: Availability, dead_ends: Dead
 def names_of(keys: Iterable[str]) -> set[str]:
     """The names of these access domains. Access domains for A and AAAA can have the same name."""
     return {key[: key.rindex("/")] for key in keys}
+
+
+def names_that_depend_on(addresses: Set[str], compiled: Compiled, availability: Availability) -> set[str]:
+    """The names that have working servers, but only among these addresses."""
+    config = compiled.config
+
+    @cache
+    def working_addresses(pool_name: str) -> set[str]:
+        pool = config.pools[pool_name]
+        members = [ref.address for ref in pool.addresses] if pool.enabled else []
+        return {name for name in members if availability.addresses[name].anywhere.available}
+
+    pools = {pool for name in addresses for pool in config.pools_of_address.get(name, ())}
+    emptied_pools = [pool for pool in pools if working_addresses(pool) and working_addresses(pool) <= addresses]
+    dependent_keys = []
+    for keys in keys_by_choices(compiled, emptied_pools):
+        if all(working_addresses(ref.pool) <= addresses for ref in config.access_domains[keys[0]].pools):
+            dependent_keys += keys
+    return names_of(dependent_keys)
 
 
 def _without_server(compiled: Compiled, availability: Availability) -> Iterator[Outage]:
