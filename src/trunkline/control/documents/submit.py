@@ -31,8 +31,9 @@ from trunkline.documents.line import CustomLine
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.settings import Settings
-from trunkline.errors import Problem, StoreUnreadable, TrunklineError
+from trunkline.errors import NotReady, Problem, StoreUnreadable, TrunklineError
 from trunkline.node.node import Node
+from trunkline.node.publisher import EngineState
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.documents import ApplyResult, DocumentChange
 from trunkline.runtime.deadline import deadline
@@ -65,7 +66,7 @@ async def submit(node: Node, change: Change, principal: Principal) -> ApplyResul
     submission = _Submission(node, change, principal)
     if change.revision_only:
         return await submission.store()
-    earlier = node.published if node.ready else None
+    earlier = _published_state(node)
     # The engine forgets the counters of names that it no longer steers. Overrides keep them, and must not wait.
     counted = await asyncio.to_thread(node.recorder.meter.read) if earlier and not change.is_urgent else None
     result = await submission.store()
@@ -80,6 +81,14 @@ async def submit(node: Node, change: Change, principal: Principal) -> ApplyResul
     if earlier and prepared and result.documents:
         result = replace(result, harm=await asyncio.to_thread(harm_done, node, earlier, prepared, result, counted))
     return replace(result, undoable=change.is_undoable and submission.is_stored and bool(result.documents))
+
+
+def _published_state(node: Node) -> EngineState | None:
+    """What the engine answers with. None before the first publication, also while a saved snapshot answers."""
+    try:
+        return node.published
+    except NotReady:
+        return None
 
 
 async def wait_for_unknown_revision(node: Node, revision: Revision) -> None:
