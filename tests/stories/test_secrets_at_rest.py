@@ -138,7 +138,7 @@ def use_everything(node: Program, client: Client, site: Site) -> dict[str, str]:
     console = eventually(lambda: node.log_lines("console on "))[0].split()[2].rstrip(";")
     with httpx.Client(base_url=console, timeout=60) as browser:
         assert browser.post("/session", data={"token": tokens["operator"]}).is_redirect
-        assert "gtm.example.com" in browser.get("/").text
+        assert "gtm.example.com" in browser.get("/domains").text
     client.patch("monitor", "web", {"remark": "of the shop"})
     site.up = False
     assert CHANNEL in site.alerts.get(timeout=60)
