@@ -96,7 +96,7 @@ def test_other_modules_name_no_policy() -> None:
     compared = {
         (file.name, one.value)
         for file in (ROOT / "src" / "trunkline").rglob("*.py")
-        if file.parent.name != "providers"  # they write documents, and so choose a policy by its name
+        if "providers" not in file.relative_to(ROOT).parts  # they write documents, and so choose a policy by name
         for node in ast.walk(ast.parse(file.read_text()))
         if isinstance(node, ast.Compare)
         for part in [node.left, *node.comparators]
