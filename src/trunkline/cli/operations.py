@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 def brake(
     session: Session,
-    action: Annotated[str | None, typer.Argument(metavar="release", help="Let the held changes take effect.")] = None,
+    action: Annotated[str | None, typer.Argument(metavar="[release]", help="Let the held changes take effect.")] = None,
     reason: Reason = "",
 ) -> None:
     """Show or release what the brake holds: it limits how many answers failed health checks can change at once.
@@ -55,7 +55,7 @@ def _render_brake(status: BrakeStatus) -> Output:
 def cookies(
     session: Session,
     action: Annotated[
-        str | None, typer.Argument(metavar="roll", help="Replace the secret; rotate does the same.")
+        str | None, typer.Argument(metavar="[roll]", help="Replace the secret; rotate does the same.")
     ] = None,
     reason: Reason = "",
 ) -> None:
