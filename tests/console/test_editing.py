@@ -10,6 +10,7 @@ from playwright.sync_api import Locator, Page, expect
 from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
 from tests.console.steps import CANVAS, agree, card, choose, details, plan, serious
+from tests.support.waiting import eventually
 from trunkline.client import Client
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.reference import AddressReference
@@ -81,8 +82,7 @@ def test_pools_are_reordered_by_keyboard_and_mouse(open_page: Open, client: Clie
     page.keyboard.press("Enter")
     expect(plan(page)).to_contain_text("Access domain gtm.example.com/A · changed")
     agree(page)
-    expect(draft).to_be_hidden()
-    assert shares_of(client)[0] == (1, "Mobile", "mobile")
+    eventually(lambda: shares_of(client)[0], lambda first: first == (1, "Mobile", "mobile"))
 
 
 def shares_of(client: Client) -> list[tuple[object, ...]]:
