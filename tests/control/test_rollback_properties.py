@@ -40,6 +40,7 @@ class Follower:
         self.config = Config()
         self.writing = asyncio.Lock()
         self.ready = False
+        self.published = None
         self.unreadable_by_others = lambda documents: ()
         self.written: tuple[Any, ...] = ()
         self.documents = SimpleNamespace(write=self._write, cause_of_delay=lambda: Reason("store_busy"))
