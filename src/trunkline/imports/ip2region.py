@@ -73,7 +73,9 @@ def _locate_entries(content: mmap | bytes) -> tuple[int, int, int]:
     if version not in (2, 3) or bits is None:
         raise ValueError("its version is unknown")
     entry_size = _ENTRY_BY_BITS[bits].size
-    if first_offset < _TEXTS_OFFSET or last_offset < first_offset or (last_offset - first_offset) % entry_size:
+    are_in_order = _TEXTS_OFFSET <= first_offset <= last_offset
+    has_whole_entries = (last_offset - first_offset) % entry_size == 0
+    if not (are_in_order and has_whole_entries):
         raise ValueError("its header has invalid offsets")
     return bits, first_offset, last_offset + entry_size
 
@@ -96,9 +98,10 @@ def _rows(content: mmap, progress: Progress) -> Iterator[Row]:
 def _ranges(content: mmap, bits: int, begin: int, end: int, progress: Progress) -> Iterator[tuple[int, int, int, int]]:
     """(first address, last address, length of the text, offset of the text) of each entry."""
     entry = _ENTRY_BY_BITS[bits]
-    for position in range(begin, end, _ENTRIES_PER_READ * entry.size):
+    part_size = _ENTRIES_PER_READ * entry.size
+    for position in range(begin, end, part_size):
         progress(position, len(content))
-        part = content[position : min(end, position + _ENTRIES_PER_READ * entry.size)]
+        part = content[position : min(end, position + part_size)]
         for first, last, length, offset in entry.iter_unpack(part):
             if bits == 32:
                 yield first, last, length, offset

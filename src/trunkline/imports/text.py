@@ -236,7 +236,7 @@ def parse_numbers(first_text: str, last_text: str) -> tuple[int, int, int]:
     first = int(first_text)
     last = int(last_text)
     bits = 32 if max(first, last) <= _V4_LAST else 128
-    if max(first, last) >> bits:
+    if max(first, last).bit_length() > bits:
         raise ValueError("not an IP address: the number is too large")
     return normalize_range(bits, first, last)
 

@@ -27,13 +27,14 @@ class AccessDomainWriter:
 
     def __init__(self, zones: Iterable[str], listing: Listing, default_check: Check | None) -> None:
         self.sections: dict[str, dict[str, Body]] = defaultdict(dict)
-        self._zones = generated_name("zones", sorted(zones))
+        self._zones_id = generated_name("zones", sorted(zones))
         self._listing = listing
         self._default_checks = (default_check,) if default_check else ()
 
     def add(self, name: str, type: str, ttl: int | None, steering: Steering) -> None:
         """Adds an access domain with everything that it refers to."""
-        policy = steering.policy or ("source_nearest" if steering.is_by_line else "round_robin")
+        default_policy = "source_nearest" if steering.is_by_line else "round_robin"
+        policy = steering.policy or default_policy
         body: Body = {"name": name, "type": type, "enabled": True, "policy": policy}
         body["pools"] = self._pool_references(name, steering.groups, policy)
         if steering.sticky:
@@ -96,7 +97,8 @@ class AccessDomainWriter:
                 lines_at[position, pool].append(line)
         used: set[str] = set()
         for (position, pool), lines in sorted(lines_at.items()):
-            yield (self._copy_of_pool(pool, position) if pool in used else pool), lines
+            pool_or_copy = self._copy_of_pool(pool, position) if pool in used else pool
+            yield pool_or_copy, lines
             used.add(pool)
 
     def _copy_of_pool(self, pool: str, position: int) -> str:
@@ -131,9 +133,9 @@ class AccessDomainWriter:
             by_endpoint[server.endpoint].append(server)
         is_choice = len(by_endpoint) > 1 and group.policy != "round_robin"
         for endpoint, servers in by_endpoint.items():
-            has_other_checks = len({(server.checks, server.judgement) for server in servers}) > 1
+            checks_differ = len({(server.checks, server.judgement) for server in servers}) > 1
             needs_several = group.judgement != "any_ok" or any(server.judgement != "any_ok" for server in servers)
-            if has_other_checks and (is_choice or needs_several):
+            if checks_differ and (is_choice or needs_several):
                 difference = f"{endpoint} is in one pool several times with different checks: it is up while any is"
                 self._listing.differs(name, difference, "keep the checks that matter")
         return [_merged(servers) for servers in by_endpoint.values()]
@@ -149,7 +151,7 @@ class AccessDomainWriter:
         return self._add("addresses", server.name or server.endpoint, body)
 
     def _monitor_references(self, server: Server, checks: Sequence[Check]) -> Iterator[Body | str]:
-        """An address can have a monitor only once for each port. So it is copied for checks of further endpoints.
+        """The monitors of an address. It can have each only once for a port, so further endpoints get a copy.
 
         A flattened host keeps a check of its own name: without an endpoint, each of its IP addresses would be checked.
         """
@@ -170,7 +172,7 @@ class AccessDomainWriter:
 
     def _add(self, section: str, label: str, body: Body) -> str:
         """Adds an object, and returns its name."""
-        name = generated_name(label, [self._zones, body])
+        name = generated_name(label, [self._zones_id, body])
         self.sections[section][name] = {"name": name, **body}
         return name
 
@@ -212,8 +214,11 @@ def _label_of_pool(group: Group) -> str:
 
 
 def _largest_share_error(weights: Sequence[int], scaled: Sequence[int]) -> float:
-    """How much rounding changes a share at most. Shares grow when members fail, so it also looks at what remains
-    without the heaviest member, without the two heaviest, and so on."""
+    """The largest change that rounding makes to a member's share.
+
+    Shares grow when members fail, so this also checks them without the heaviest member, without the two heaviest, and
+    so on.
+    """
     errors = []
     total = 0
     scaled_total = 0

@@ -47,7 +47,7 @@ class _Page(NamedTuple):
 
 
 class _Switches(NamedTuple):
-    """Whether the weights of one name and type are in use: on each line, or else on all."""
+    """Whether the weights of one name and type are in use. `is_open` is for all lines, if `by_line` is empty."""
 
     by_line: dict[str, bool]
     is_open: bool
@@ -69,7 +69,7 @@ class _Reader(RecordReader):
         # The list of custom lines does not name its zone, so its pages are recognized by their total.
         self._line_pages: dict[int, Pages] = defaultdict(lambda: Pages("custom lines", ("Code",), ALL_PAGES))
         self._custom_lines: dict[str, list[CustomLine]] = defaultdict(list)
-        """By code, and by name."""
+        """Each custom line is stored under its code and under its name."""
 
     def take(self, file: ExportFile, settings: Settings, named_zones: Sequence[str]) -> None:
         """Keeps what a response about records, weights or custom lines has."""
@@ -103,10 +103,12 @@ class _Reader(RecordReader):
         """The record, with its switch for weights."""
         weight_switch = entry.settings.flag("LbaStatus", None)
         record = super().read_record(name, entry)
-        return record if record is None or weight_switch is None else replace(record, weight_switch=weight_switch)
+        if record is None or weight_switch is None:
+            return record
+        return replace(record, weight_switch=weight_switch)
 
     def find_lines(self, name: str, zone: str, line_name: str) -> tuple[str, ...]:
-        """Responses have the code of a line, and tables its name."""
+        """The code for a record's line. `line_name` is the provider's code in a response, and its name in a table."""
         custom_lines = [
             line
             for line in self._custom_lines.get(line_name, ())
@@ -123,15 +125,16 @@ class _Reader(RecordReader):
         return catalogue()[line].category * RANKS_IN_CATEGORY - len(ancestors(line))
 
     def uses_weights(self, records: Sequence[LineRecord]) -> bool:
-        """Each line has a switch. Records keep their weights while it is off, so they alone say nothing."""
+        """Whether the line's switch for weights is on. Records keep their weights while it is off."""
         switches = {self._switch(record) for record in records}
         known_switches = switches - {None}
         if len(known_switches) == 1:
             return True in known_switches
         record = records[0]
         is_weighted = len({record.weight for record in records}) > 1 or True in known_switches
-        is_one_of_equals = record.type == "CNAME" and not is_weighted  # which is the same with and without weights
-        if len(records) > 1 and not is_one_of_equals:
+        # An answer has only one CNAME, so with equal weights the switch changes nothing.
+        is_unweighted_cname = record.type == "CNAME" and not is_weighted
+        if len(records) > 1 and not is_unweighted_cname:
             assumption = "one of them by weight" if is_weighted else "all of them"
             self.conversion.differs(
                 record.name,
@@ -152,8 +155,10 @@ class _Reader(RecordReader):
             return record.weight_switch
         if switches:
             return switches.is_open and not switches.by_line
-        is_known = zone_of(record.name, self.conversion.zones) in self._zones_with_switches
-        return False if is_known and record.type != "CNAME" else None
+        are_switches_exported = zone_of(record.name, self.conversion.zones) in self._zones_with_switches
+        if are_switches_exported and record.type != "CNAME":
+            return False
+        return None
 
     def _take_records(self, page: _Page, named_zones: Sequence[str]) -> None:
         by_zone: dict[str, list[Settings]] = defaultdict(list)
@@ -166,7 +171,8 @@ class _Reader(RecordReader):
                 by_zone[normalize_hosted_name(zone)].append(entry)
         # Records that are listed already, or belong to another zone, are not missing.
         for zone, entries in by_zone.items():
-            self._records[zone].add(page.file, entries, page.total - len(page.entries) + len(entries))
+            other_count = len(page.entries) - len(entries)
+            self._records[zone].add(page.file, entries, page.total - other_count)
 
     def _take_custom_line(self, entry: Settings) -> None:
         with self.conversion.reading_object(entry.label):
@@ -175,7 +181,9 @@ class _Reader(RecordReader):
             entry.skip("DomainName")  # it is read when a record uses the line
             keys = {name, entry.text("Code")}
             ranges = [f"{part.text('StartIp')}-{part.text('EndIp')}" for part in entry.children("IpSegmentList")]
-            for key in keys if ranges else ():
+            if not ranges:
+                return
+            for key in keys:
                 self._custom_lines[key].append(CustomLine(name, networks_of(ranges), entry))
 
     def _read_switches(self, zones: set[str]) -> None:
@@ -183,9 +191,12 @@ class _Reader(RecordReader):
         lists: dict[str, Pages] = defaultdict(lambda: Pages("names with weights", ("SubDomain", "Type"), ALL_PAGES))
         for page in self._switch_pages:
             names = [str(entry.peek("SubDomain")).lower() for entry in page.entries]
-            lists[zone_of(names[0], zones) if names else ""].add(*page)
+            zone = zone_of(names[0], zones) if names else ""
+            lists[zone].add(page.file, page.entries, page.total)
         empty_count = sum(not page.total and not page.entries for page in self._switch_pages)
-        self._zones_with_switches = zones if len(zones - lists.keys()) <= empty_count else zones & lists.keys()
+        zones_without_list = zones - lists.keys()
+        covers_all_zones = len(zones_without_list) <= empty_count
+        self._zones_with_switches = zones if covers_all_zones else zones - zones_without_list
         for pages in lists.values():
             for entry in pages.complete():
                 with self.conversion.reading_object(entry.label):

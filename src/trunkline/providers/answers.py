@@ -60,7 +60,7 @@ class Server:
     name: str = ""
 
     def flattened(self, record_type: str) -> Server:
-        """The server for answers of the type A or AAAA that cannot be a CNAME. An IP address stays as it is."""
+        """The server with its host name flattened, for answers of the type A or AAAA. An IP address stays as it is."""
         is_host_name = endpoint_type(self.endpoint) == "domain"
         return replace(self, flattened_to=POOL_TYPE_OF[record_type]) if is_host_name else self
 
@@ -103,8 +103,8 @@ class Group:
     def is_a_record_set(self) -> bool:
         """Whether every client gets all of these servers at all times, so that ordinary records are enough."""
         has_only_ips = self.type != "domain" and not self.has_flattened
-        all_together = len(self.servers) == 1 or (self.policy == "round_robin" and has_only_ips)
-        return all_together and self.lines == (DEFAULT,) and not self.has_checks
+        returns_all = len(self.servers) == 1 or (self.policy == "round_robin" and has_only_ips)
+        return returns_all and self.lines == (DEFAULT,) and not self.has_checks
 
 
 @dataclass(frozen=True, slots=True)
@@ -134,7 +134,8 @@ def by_line(chains: Mapping[str, Sequence[Group]]) -> tuple[Group, ...]:
     """The groups for the policy source_nearest. `chains` has the groups of each line in the order of failover."""
     lines_by_chain: dict[tuple[Group, ...], list[str]] = {}
     for line, chain in chains.items():
-        lines_by_chain.setdefault(tuple(dict.fromkeys(chain)), []).append(line)
+        distinct_groups = tuple(dict.fromkeys(chain))
+        lines_by_chain.setdefault(distinct_groups, []).append(line)
     return tuple(replace(group, lines=tuple(lines)) for chain, lines in lines_by_chain.items() for group in chain)
 
 

@@ -24,7 +24,7 @@ from trunkline.providers.naming import line_code, usable_name
 from trunkline.providers.settings import Ledger, NoEffect, Settings, Unusable
 
 MONITOR_RANGES = {"interval": (1, 86_400), "timeout": (0.05, 60), "evaluation_count": (1, 100)}
-"""The lowest and the highest value of the fields of a monitor that only decide how soon a failure is noticed."""
+"""The permitted ranges of a monitor's timing. These fields only decide how soon a failure is noticed."""
 
 DEFAULT_TIMEOUT = Monitor.model_fields["timeout"].default
 MAX_PORT = 65_535
@@ -99,7 +99,8 @@ class Conversion(Listing):
     def reading(self, name: str, part: str = "") -> Iterator[None]:
         """Reads a DNS name, or a `part` of it, such as "the A record".
 
-        The name becomes a user of all objects that the block reads. An error lists it, and ends only this block.
+        The name is recorded as depending on all objects that the block reads. An error is listed for the name, and
+        ends only this block.
         """
         self.saw(name)
         with self._block(name, part, is_name=True):
@@ -149,7 +150,8 @@ class Conversion(Listing):
             member_lines = [line for server in group.servers for line in server.lines]
             self.seen.update(Seen(name, type, line) for line in (*group.lines, *member_lines))
         steered = Steered(ttl, steering)
-        if self.steered.setdefault((name, type), steered) != steered:
+        first_definition = self.steered.setdefault((name, type), steered)
+        if first_definition != steered:
             self.differs(name, f"its {type} records are defined twice: only the first are converted", BY_HAND)
 
     def check(self, monitor: Body, *, port: int | None = None, endpoint: str = "") -> Check:
@@ -157,7 +159,8 @@ class Conversion(Listing):
 
         Times and counts are moved into the permitted ranges.
         """
-        body = {**monitor, "name": usable_name(str(monitor.get("name") or monitor["protocol"]))}
+        label = str(monitor.get("name") or monitor["protocol"])
+        body = {**monitor, "name": usable_name(label)}
         for field_name, (lowest, highest) in MONITOR_RANGES.items():
             if field_name in body:
                 body[field_name] = min(max(body[field_name], lowest), highest)
@@ -168,7 +171,9 @@ class Conversion(Listing):
         monitor_json = json.dumps(body)
         if problem := _problem_of_monitor(monitor_json):
             raise Unusable(f"the check {body['name']} has no equivalent ({problem})")
-        return Check(monitor_json, port, normalize_endpoint(endpoint.rstrip(".")) if endpoint else "")
+        if endpoint:
+            endpoint = normalize_endpoint(endpoint.rstrip("."))
+        return Check(monitor_json, port, endpoint)
 
     def line(self, label: str, networks: Iterable[str]) -> str:
         """The code of a custom line with these networks. Raises ValueError for an invalid network."""
@@ -220,8 +225,9 @@ class Conversion(Listing):
             for owner in self._ledger.touched:
                 owner.is_interrupted = True
         else:
-            for owner in self._ledger.touched if is_name else ():
-                owner.users[subject] = None
+            if is_name:
+                for owner in self._ledger.touched:
+                    owner.users[subject] = None
         finally:
             outer_touched |= self._ledger.touched
             self._ledger.touched = outer_touched
@@ -274,4 +280,5 @@ def _problem_of_monitor(monitor_json: str) -> str:
     except DocumentError as error:
         return f"{error.problems[0].field}: {error.problems[0].message}"
     assert isinstance(parsed.document, Monitor)
-    return next((f"{problem.field}: {problem.reason.parts[0]}" for problem in parsed.document.problems()), "")
+    messages = (f"{problem.field}: {problem.reason.parts[0]}" for problem in parsed.document.problems())
+    return next(messages, "")

@@ -43,7 +43,7 @@ NO_EFFECT = dict.fromkeys(
 
 @dataclass(slots=True)
 class _Zone:
-    """What the responses say about one zone. `groups` have the names of their lines, and their object."""
+    """What the responses say about one zone. `groups` has the line names and the settings of each group."""
 
     records: Pages = field(default_factory=lambda: Pages("records", ("RecordId",), ALL_PAGES))
     group_pages: Pages = field(default_factory=lambda: Pages("groups of lines", ("Id",), ALL_PAGES))
@@ -74,7 +74,9 @@ class _Reader(RecordReader):
             total = settings.child("RecordCountInfo").number("TotalCount", 0)
             zone.records.add(file, settings.objects("RecordList"), total)
         elif "LineGroups" in response:
-            zone.group_pages.add(file, settings.objects("LineGroups"), settings.child("Info").number("Total", 0))
+            groups = settings.objects("LineGroups")
+            total = settings.child("Info").number("Total", 0)
+            zone.group_pages.add(file, groups, total)
         elif "LineGroupList" in response:
             settings.skip("LineList")  # the lines that the zone may use
             for entry in settings.objects("LineGroupList"):
@@ -93,7 +95,8 @@ class _Reader(RecordReader):
     def convert(self, entries: Sequence[ZoneEntry]) -> None:
         """Adds the records, with the custom lines that they use."""
         super().convert(entries)
-        note_unused((line for zone in self._zones.values() for line in zone.custom_lines.values()), self.conversion)
+        custom_lines = [line for zone in self._zones.values() for line in zone.custom_lines.values()]
+        note_unused(custom_lines, self.conversion)
 
     def read_record(self, name: str, entry: ZoneEntry) -> LineRecord | None:
         """The record. D-Monitor may have switched it off, or replaced its value, so its check is listed in any case."""
@@ -123,7 +126,7 @@ class _Reader(RecordReader):
         return tuple(sorted(codes))
 
     def rank(self, line: str) -> int:
-        """Unlike in trunkline, a province or area comes before a whole carrier."""
+        """The line's place in DNSPod's order. Unlike in trunkline, a province or area comes before a whole carrier."""
         return ORDER_OF_LINES.index(_kind_of_line(line))
 
     def uses_weights(self, records: Sequence[LineRecord]) -> bool:

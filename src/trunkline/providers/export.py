@@ -58,8 +58,9 @@ def responses(files: Sequence[ExportFile]) -> Iterator[tuple[ExportFile, Json]]:
         if not objects:
             raise refused(file, "it is empty")
         for response in objects:
-            wrapped = response.get("Response")
-            yield file, wrapped if isinstance(wrapped, dict) and len(response) == 1 else response
+            # Tencent Cloud's API wraps each response in {"Response": ...}.
+            is_wrapper = isinstance(response.get("Response"), dict) and len(response) == 1
+            yield file, response["Response"] if is_wrapper else response
 
 
 def _objects(file: ExportFile) -> Iterator[Json]:

@@ -56,10 +56,10 @@ def with_supernets(network: IPNetwork) -> list[IPNetwork]:
 
 
 def assign_lines(used_lines: Iterable[str], choose: Callable[[frozenset[str]], T]) -> tuple[dict[str, T], list[str]]:
-    """What each line must get, and the classes of clients for which no line can keep the provider's choice.
+    """Returns the choice for each line, and the titles of the clients for whom no line can keep the provider's choice.
 
-    `used_lines` are the built-in lines that the provider's rules mention. `choose` gets those of them that a class of
-    clients is on, with `default`, and returns the provider's choice.
+    `used_lines` are the built-in lines that the provider's rules mention. `choose` returns the provider's choice for a
+    class of clients. Its argument has the used lines that these clients are on, and `default`.
     """
     used = frozenset([*used_lines, DEFAULT])
     choose_once = cache(choose)
@@ -97,7 +97,7 @@ def _typical_clients() -> dict[str, Client]:
         if line.category is not Category.ISP:
             clients[line.code] = chain(line.code)
         elif line.code.startswith("cn_"):
-            _, _, region = line.code.split("_", 2)
+            _, _carrier, region = line.code.split("_", 2)
             clients[line.code] = chain(line.code, f"cn_region_{region}")
         else:
             clients[line.code] = chain(line.code, "internal")
@@ -110,9 +110,11 @@ def _clients_without_own_line(used: frozenset[str]) -> Iterator[tuple[str, Clien
     regions = [line.code for line in lines if line.category is Category.REGION]
     for network in lines:
         has_regions = network.code.startswith("cn_") or network.code in (*CARRIERS_WITH_AREAS, *CARRIERS_WITH_PROVINCES)
-        if network.category >= Category.REGION or has_regions:
+        precedes_regions = network.category < Category.REGION
+        if has_regions or not precedes_regions:
             continue
         for region in regions:
             client = chain(network.code, region)
-            if network.category is not Category.ISP or "internal" in client:
+            is_carrier_abroad = network.category is Category.ISP and "internal" not in client
+            if not is_carrier_abroad:
                 yield f"{network.code} in {region}", client

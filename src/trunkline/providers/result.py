@@ -95,7 +95,8 @@ def result_of(conversion: Conversion, nameservers: Sequence[str] = ()) -> Result
         _remove_unused(sections, generated)
         config, problems = _validate(sections)
         if not problems:
-            return Result({section: bodies for section, bodies in sections.items() if bodies}, config, conversion)
+            filled_sections = {section: bodies for section, bodies in sections.items() if bodies}
+            return Result(filled_sections, config, conversion)
         _leave_out(problems, sections, conversion)
 
 
@@ -114,7 +115,8 @@ def _with_title(problem: Problem, sections: Sections) -> Problem:
     if place is None:
         return problem
     section = place[1]
-    return Problem(_title(section, sections[section][int(place[2])]), problem.field, problem.reason)
+    body = sections[section][int(place[2])]
+    return Problem(_title(section, body), problem.field, problem.reason)
 
 
 def _title(section: str, body: Body) -> str:
@@ -133,7 +135,10 @@ def _leave_out(problems: Sequence[Problem], sections: Sections, conversion: Conv
         by_title[problem.place].append(problem)
     zones = sections["zones"]
     changed_count = sum(_leave_out_records(zone, by_title[_title("zones", zone)], conversion) for zone in zones)
-    if not changed_count and not _leave_out_objects(by_title, sections, conversion):
+    if changed_count:
+        return
+    removed_count = _leave_out_objects(by_title, sections, conversion)
+    if not removed_count:
         raise DocumentError(problems)
 
 
@@ -142,12 +147,19 @@ def _leave_out_records(zone: Body, problems: Sequence[Problem], conversion: Conv
     changed: set[int] = set()
     for problem in problems:
         field = _RECORD_FIELD.match(problem.field)
-        if field is None or int(field[1]) in changed:
+        if field is None:
             continue
-        changed.add(int(field[1]))
-        record_set = zone["records"][int(field[1])]
+        set_index = int(field[1])
+        value_index = field[2]
+        if set_index in changed:
+            continue
+        changed.add(set_index)
+        record_set = zone["records"][set_index]
         data = record_set["data"]
-        invalid = dict.fromkeys([data[int(field[2])], *_unreadable(record_set)] if field[2] else data)
+        if value_index:
+            invalid = dict.fromkeys([data[int(value_index)], *_unreadable(record_set)])
+        else:
+            invalid = dict.fromkeys(data)
         record_set["data"] = [value for value in data if value not in invalid]
         label = record_set["name"]
         name = zone["name"] if label == "@" else f"{label}.{zone['name']}"
@@ -174,7 +186,8 @@ def _unreadable(record_set: Body) -> Iterator[str]:
 def _leave_out_objects(problems: Mapping[str, Sequence[Problem]], sections: Sections, conversion: Conversion) -> int:
     """Removes the objects that have problems, and all that refer to them. Returns their number."""
     causes: dict[str, str] = {}
-    for section in list(KINDS)[1:]:
+    removable_sections = [section for section in KINDS if section != "zones"]
+    for section in removable_sections:
         for body in sections[section]:
             title = _title(section, body)
             if cause := _cause(title, body, problems, causes):
@@ -190,7 +203,8 @@ def _leave_out_objects(problems: Mapping[str, Sequence[Problem]], sections: Sect
 
 def _cause(title: str, body: Body, problems: Mapping[str, Sequence[Problem]], causes: Mapping[str, str]) -> str:
     """Why an object must be left out: a problem of its own, or the cause of one that it refers to. May be empty."""
-    for problem in problems.get(title, ()):
+    if own_problems := problems.get(title):
+        problem = own_problems[0]
         is_access_domain = title.startswith("access_domain ")
         return problem.message if is_access_domain else f"{title} is invalid: {problem.field} {problem.message}"
     return next((causes[reference] for reference in _references(body) if reference in causes), "")

@@ -1,8 +1,7 @@
 """Reads the settings of an export, and remembers which of them were read.
 
-A reader that takes what it knows and passes over the rest would lose failover without a word. So readers get values
-only from `Settings`, and everything that they did not ask for is listed afterwards, also settings that are new at the
-provider.
+A reader that ignored unknown settings could silently lose failover. So readers get values only from `Settings`, and
+everything that they did not ask for is listed afterwards, including settings that are new at the provider.
 """
 
 from __future__ import annotations
@@ -43,7 +42,7 @@ class Unusable(ValueError):
 class ExportObject:
     """One object of an export, such as a record or a pool. `users` are the DNS names whose answers depend on it.
 
-    It `is_interrupted` if an error has ended the reading of it. What remained unread then says nothing.
+    It `is_interrupted` if an error has ended the reading of it. Its unread settings may then be known ones.
     """
 
     label: str
@@ -213,7 +212,8 @@ class Settings:
             if key in self._read:
                 continue
             harmless_values = no_effect.get(key, ())
-            if harmless_values is not ANY_VALUE and value not in tuple(harmless_values):
+            is_harmless = harmless_values is ANY_VALUE or value in tuple(harmless_values)
+            if not is_harmless:
                 yield f"{self._path}{key} {_excerpt(key, value)}"
         for part in self._parts.values():
             yield from part.unread(no_effect)
@@ -241,7 +241,8 @@ class Settings:
 
 def _excerpt(key: str, value: object) -> str:
     """The beginning of a value, unless it may be a secret: messages end up in tickets and logs."""
-    if isinstance(value, str):  # the excerpt leaves out the middle, which may be what shows that the end is secret
+    if isinstance(value, str):
+        # Check the whole text: an excerpt may lack the word that marks the rest as a secret.
         return HIDDEN if _seems_secret(key, value) else _EXCERPT.repr(without_credentials(value))
     excerpt = _EXCERPT.repr(value)
     return HIDDEN if _seems_secret(key, excerpt) or "://" in excerpt else excerpt

@@ -75,7 +75,8 @@ class Zones:
         exported_zones = {zone_of(name, self.names) for name, _ in (*self.records, *self.steered)}
         children: dict[str, list[str]] = defaultdict(list)
         for zone in sorted(self.names):
-            children[zone_of(zone.partition(".")[2], self.names)].append(zone)
+            _, _, parent_name = zone.partition(".")
+            children[zone_of(parent_name, self.names)].append(zone)
         for zone in sorted(self.names):
             if zone not in exported_zones or not self.conversion.has_whole_zones:
                 remedy = "if the node has this zone, delete it under `zones`, or `apply` removes its records"
@@ -98,7 +99,8 @@ class Zones:
             self.conversion.note(zone, f"its NS record is {present}: name your own name servers with --nameserver")
             if exported:
                 return []
-        return [{"name": "@", "type": "NS", "data": [f"{server}." for server in nameservers or (f"ns1.{zone}",)]}]
+        servers = nameservers or [f"ns1.{zone}"]
+        return [{"name": "@", "type": "NS", "data": [f"{server}." for server in servers]}]
 
     def _add_steered(self, name: str, type: str, steered: Steered) -> None:
         """Adds an access domain, or records if they give the same answers."""
@@ -110,27 +112,31 @@ class Zones:
         elif group.has_flattened:
             self._single_hosts.setdefault(name, {})[type] = _SingleHost(ttl, group.servers[0].endpoint)
         else:
-            self.records[name, RECORD_TYPE_OF[group.type]] = RecordSet(ttl, dict.fromkeys(map(_data, group.servers)))
+            data = dict.fromkeys(map(_data, group.servers))
+            self.records[name, RECORD_TYPE_OF[group.type]] = RecordSet(ttl, data)
 
     def _add_access_domain(self, name: str, type: str, steered: Steered) -> None:
-        """The apex of a zone cannot have a CNAME, so its host names are flattened."""
+        """Adds an access domain. The apex of a zone cannot have a CNAME, so its host names are flattened."""
         if name not in self.names:
             self.steered[name, type] = steered
             return
-        for address_type in POOL_TYPE_OF if type == "CNAME" else (type,):
+        address_types = list(POOL_TYPE_OF) if type == "CNAME" else [type]
+        for address_type in address_types:
             flattened = steered.steering.flattened(address_type)
             self.steered.setdefault((name, address_type), Steered(steered.ttl, flattened))
 
     def _add_single_hosts(self) -> None:
-        """Adds an ALIAS record for each name with the same host for A and AAAA. Other names get an access domain for
-        each of their types, so that a name without IPv6 addresses does not get any."""
+        """Adds an ALIAS record for each name with the same host for A and AAAA.
+
+        Other names get an access domain for each of their types, so that a name without IPv6 addresses gets none.
+        """
         for name, by_type in self._single_hosts.items():
             if by_type.get("A") == by_type.get("AAAA"):
                 ttl, host = by_type["A"]
                 self.records[name, "ALIAS"] = RecordSet(ttl, {f"{host}.": None})
                 continue
             for type, (ttl, host) in by_type.items():
-                self.steered[name, type] = _always(Server(host).flattened(type), ttl)
+                self.steered[name, type] = _constant_answer(Server(host).flattened(type), ttl)
 
     def _replace_cnames(self) -> None:
         """Replaces each CNAME record that shares its name with other records.
@@ -161,16 +167,18 @@ class Zones:
             return
         server = Server(normalize_endpoint(target.removesuffix(".")))
         for type in free_types:
-            self.steered[name, type] = _always(server, cname.ttl)
+            self.steered[name, type] = _constant_answer(server, cname.ttl)
 
 
 def _name_in_zone(name: str, zone: str) -> str:
     """The relative name. One that ends with the zone's name stays absolute, or it would look like a forgotten dot."""
     relative = name.removesuffix(zone).removesuffix(".")
-    return f"{name}." if f".{relative}".endswith(f".{zone}") else relative or "@"
+    if f".{relative}".endswith(f".{zone}"):
+        return f"{name}."
+    return relative or "@"
 
 
-def _always(server: Server, ttl: int | None) -> Steered:
+def _constant_answer(server: Server, ttl: int | None) -> Steered:
     return Steered(ttl, Steering([Group((server,))], "sequence"))
 
 
@@ -193,5 +201,6 @@ def _likely_zone(name: str) -> str:
     """The parent of a name, unless that belongs to a registry."""
     _, _, parent = name.partition(".")
     labels = parent.split(".")
+    is_top_level = len(labels) == 1
     is_of_registry = len(labels) == 2 and labels[0] in SECOND_LEVEL_LABELS and len(labels[1]) == len("cn")
-    return name.removeprefix("*.") if len(labels) == 1 or is_of_registry else parent
+    return name.removeprefix("*.") if is_top_level or is_of_registry else parent

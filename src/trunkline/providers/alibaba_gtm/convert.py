@@ -112,12 +112,13 @@ class _Builder:
         self.objects: dict[tuple[str, str], Body] = {}
 
     def add_access_domain(self, instance: GtmObject) -> None:
-        """At the apex, pools of domain names are flattened, and the type CNAME becomes A and AAAA."""
+        """Adds an access domain. At the apex, pools of domain names are flattened, and CNAME becomes A and AAAA."""
         exported_type = instance.choice("ScheduleRrType", ("A", "AAAA", "CNAME"))
         is_apex = self._name in self._conversion.zones
         is_enabled = _is_enabled(instance)
         self._list_other_settings(instance)
-        for type in POOL_TYPE_OF if is_apex and exported_type == "CNAME" else [exported_type]:
+        types = list(POOL_TYPE_OF) if is_apex and exported_type == "CNAME" else [exported_type]
+        for type in types:
             body: Body = {"name": self._name, "type": type}
             if ttl := instance.number("Ttl"):
                 body["ttl"] = min(ttl, MAX_TTL)
@@ -129,11 +130,11 @@ class _Builder:
                 for member in self._members(instance, body)
             ]
             self.objects["access_domains", f"{self._name}/{type}"] = body
-        if not self._takes_name(exported_type, is_enabled=is_enabled):
+        if not self._claim_name(exported_type, is_enabled=is_enabled):
             self.objects.clear()
 
     def add_pool(self, pool: GtmObject, flattened_to: str) -> str:
-        """Returns the pool's name. A pool of domain names is `flattened_to` IPv4 or IPv6 if that is given."""
+        """Adds a pool, and returns its name. If `flattened_to` is IPv4 or IPv6, domain names are flattened."""
         self._used.add(pool)
         if not pool.is_exported and "Addresses" not in pool:
             self._responses.require_list(POOL, "the addresses of pools")
@@ -153,7 +154,7 @@ class _Builder:
         return self._add("pools", body)
 
     def add_address(self, address: GtmObject, *, is_flattened: bool) -> str:
-        """Returns the address's name."""
+        """Adds an address, and returns its name."""
         self._used.add(address)
         address.skip("Type")  # it follows from the endpoint
         body: Body = {"name": address.name, "endpoint": address.text("Address").rstrip(".")}
@@ -169,7 +170,8 @@ class _Builder:
 
     def _monitors(self, address: GtmObject) -> list[Body]:
         is_unchecked = any(copy.peek("HealthStatus") == "ok_no_monitor" for copy in address.copies)
-        if not (address.is_exported or "HealthTasks" in address or is_unchecked):
+        are_checks_known = address.is_exported or "HealthTasks" in address or is_unchecked
+        if not are_checks_known:
             self._responses.require_list(ADDRESS, "the health checks of addresses")
             difference = f"the health checks of the address {address.name} are not in the export: it is not checked"
             self._conversion.differs(self._name, difference, f"add all pages of {ADDRESS.command}")
@@ -180,8 +182,10 @@ class _Builder:
         references = []
         for template_id, port in tasks:
             if monitor := self._add_monitor(template_id, address):
-                has_port = port and monitor["protocol"] != "ping"
-                references.append({"monitor": monitor["name"], **({"port": port} if has_port else {})})
+                reference = {"monitor": monitor["name"]}
+                if port and monitor["protocol"] != "ping":
+                    reference["port"] = port
+                references.append(reference)
         return references
 
     def _add_monitor(self, template_id: str, address: GtmObject) -> Body | None:
@@ -232,7 +236,8 @@ class _Builder:
             else:
                 difference = f"{member.target.name} is not on the line {line_name}, which trunkline does not know"
                 self._conversion.differs(self._name, difference, "define that line by its networks")
-        return {"lines": list(dict.fromkeys(filter(None, codes.values())))}
+        known_codes = [code for code in codes.values() if code]
+        return {"lines": list(dict.fromkeys(known_codes))}
 
     def _list_other_settings(self, instance: GtmObject) -> None:
         if any(copy.peek(key) for copy in instance.copies for key in ALERT_FIELDS):
@@ -242,18 +247,20 @@ class _Builder:
             difference = "is in a zone of Alibaba Cloud, which you cannot delegate to your nodes"
             self._conversion.differs(self._name, difference, "rename it, and change the CNAMEs that lead to it")
 
-    def _takes_name(self, type: str, *, is_enabled: bool) -> bool:
+    def _claim_name(self, type: str, *, is_enabled: bool) -> bool:
         """Removes the records that an enabled access domain hides, if trunkline cannot keep them beside it.
 
-        False if the access domain is disabled, and such records answer.
+        Returns False if the access domain must be left out, because it is disabled and such records answer.
         """
         key = (self._name, type)
         has_cname = (self._name, "CNAME") in self._conversion.records
         if not is_enabled and (key in self._conversion.steered or has_cname):
             self._conversion.note(self._name, "its access domain is switched off, and its records answer: left out")
             return False
-        hidden = self._conversion.steered.pop(key, None)
-        if hidden or (type == "CNAME" and self._conversion.records.pop(key, None)):
+        hidden: object = self._conversion.steered.pop(key, None)
+        if not hidden and type == "CNAME":
+            hidden = self._conversion.records.pop(key, None)
+        if hidden:
             self._conversion.note(self._name, f"its {type} records are hidden by its access domain: left out")
         return True
 

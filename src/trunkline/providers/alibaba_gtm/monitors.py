@@ -24,13 +24,13 @@ class Template(NamedTuple):
 
 
 def read_template(template: GtmObject, conversion: Conversion) -> Template:
-    """Raises ValueError if no monitor is like this template."""
+    """Converts a template to a monitor. Raises ValueError if it has no equivalent."""
     protocol = template.text("Protocol").lower()
     if not protocol:
         raise Unusable("it has no Protocol")
     extended = conversion.settings(_extend_info(template), f"the template {template.name}")
     body: Body = {"name": template.name, "protocol": protocol, "ip_version": template.text("IpVersion") or None}
-    body |= {ours: template.number(theirs) for theirs, ours in NUMBERS.items()}
+    body |= {field: template.number(setting) for setting, field in NUMBERS.items()}
     if milliseconds := template.number("Timeout"):
         body["timeout"] = milliseconds / 1000
     body |= dict(_extended_fields(protocol, extended))

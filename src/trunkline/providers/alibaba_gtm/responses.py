@@ -83,7 +83,7 @@ class GtmObject:
         return self.text(key, options[0])
 
     def longest(self, read: Callable[[Settings], list[T]]) -> list[T]:
-        """A list from the copy that has most of it."""
+        """The longest of the lists that `read` returns for the copies."""
         return max(map(read, self.copies), key=len)
 
     def skip(self, *keys: str) -> None:
@@ -108,12 +108,14 @@ class Responses:
 
     def take(self, file: ExportFile, response: Settings) -> bool:
         """Keeps the objects of a response, which is one object or a list; False if it is not about GTM 3.0."""
-        if kind := next((kind for kind in KINDS if kind.id_field in response), None):
-            self._keep(kind, response, is_exported=True)
-        elif kind := next((kind for kind in KINDS if kind.list_key in response), None):
-            self._totals.append((file, kind, response.number("TotalItems", 0)))
-            for entry in entries_of(response, kind):
-                self._keep(kind, entry, is_exported=True)
+        object_kind = next((kind for kind in KINDS if kind.id_field in response), None)
+        list_kind = next((kind for kind in KINDS if kind.list_key in response), None)
+        if object_kind:
+            self._keep(object_kind, response, is_exported=True)
+        elif list_kind:
+            self._totals.append((file, list_kind, response.number("TotalItems", 0)))
+            for entry in entries_of(response, list_kind):
+                self._keep(list_kind, entry, is_exported=True)
         elif "AlertConfig" in response:
             response.skip(*ALERT_FIELDS)
             self._conversion.note(file.name, ALERTS_NOTE)

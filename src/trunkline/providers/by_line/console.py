@@ -53,6 +53,7 @@ _DURATION = re.compile(rf"([0-9]{{1,9}})\s*({'|'.join(SECONDS_IN)})s?", re.IGNOR
 _FORMATTED_NUMBER = re.compile(r"([0-9]+(?:[.,\s][0-9]{3})*)(?:[.,]00?)?")
 """Matches a whole number as spreadsheet programs may show it, such as 86,400 or 600.0."""
 _ZONE = re.compile(r"(?:[^\W_]+(?:-+[^\W_]+)*\.)+(?:[^\W\d_]{2,}|xn--[a-z0-9-]+)")
+"""Matches a domain name in any script, with at least two labels."""
 
 
 class _Row(NamedTuple):
@@ -78,7 +79,7 @@ def table_entries(file: ExportFile, reader: RecordReader, named_zones: Sequence[
                 place, "left out, because it has no headings of records", "add them if it has records"
             )
             continue
-        # The operator knows better than the title of a single sheet, which may be that of a renamed file.
+        # With one sheet and one --zone, the option wins: the title may be left over from another zone's file.
         title = "" if len(tables) == 1 and len(named_zones) == 1 else sheet.title
         for label, fields, row in _rows(file, sheet, place, reader):
             zone = row.pop("DomainName", "") or _zone_in_title(title, named_zones) or zone_of_file(file, named_zones)
@@ -90,7 +91,7 @@ def table_entries(file: ExportFile, reader: RecordReader, named_zones: Sequence[
 
 
 def zone_of_file(file: ExportFile, named_zones: Sequence[str]) -> str:
-    """The zone of a file that does not name it: the one of --zone, or of several the one that begins its name."""
+    """The zone of a file whose content does not name it. If --zone names several, the file's name decides."""
     if len(named_zones) == 1:
         return named_zones[0]
     if not named_zones:
@@ -125,7 +126,7 @@ def _rows(file: ExportFile, sheet: Sheet, place: str, reader: RecordReader) -> I
             fields = _fields(headings)
         elif fields:
             yield _Row(label, fields, _filled_cells(fields, cells))
-        elif sum(map(bool, cells)) >= MIN_COLUMNS:  # more than a title
+        elif sum(cell != "" for cell in cells) >= MIN_COLUMNS:  # a row with fewer cells is a title
             reader.conversion.differs(label, "left out, because it is above the headings", "move a record below them")
 
 
@@ -149,7 +150,9 @@ def _fields(headings: Sequence[str]) -> list[str]:
     fields: list[str] = []
     for number, heading in enumerate(headings, start=1):
         field = _FIELDS.get(_key(heading))
-        fields.append(field if field and field not in fields else f"column {number} ({heading})")
+        if not field or field in fields:
+            field = f"column {number} ({heading})"
+        fields.append(field)
     return fields
 
 
@@ -157,7 +160,8 @@ def _filled_cells(fields: Sequence[str], cells: Sequence[str]) -> dict[str, str]
     row = {}
     for index, cell in enumerate(cells):
         field = fields[index] if index < len(fields) else f"column {index + 1}"
-        if cell.strip("-") or (cell and field in TEXT_FIELDS):
+        content = cell if field in TEXT_FIELDS else cell.strip("-")
+        if content:
             row[field] = cell
     return row
 
@@ -171,7 +175,8 @@ def _record(row: dict[str, str], reader: RecordReader) -> dict[str, str]:
         if number := _FORMATTED_NUMBER.fullmatch(row.get(field, "")):
             record[field] = re.sub("[^0-9]", "", number[1])
     if duration := _DURATION.fullmatch(row.get("TTL", "")):
-        record["TTL"] = str(int(duration[1]) * SECONDS_IN[duration[2].lower()])
+        amount, unit = duration.groups()
+        record["TTL"] = str(int(amount) * SECONDS_IN[unit.lower()])
     if policy := row.get("LbaStatus"):
         record["LbaStatus"] = WEIGHT_SWITCHES.get(_key(policy), policy)
     api_names = {"Host": reader.host_field, "Priority": reader.priority_field}

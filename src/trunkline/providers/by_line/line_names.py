@@ -67,8 +67,8 @@ def _last_of_path(path: list[str]) -> str | None:
         return None
     carrier = wider_lines[0]
     if carrier and catalogue()[carrier].category is Category.ISP:
-        is_narrowed = set(wider_lines[1:]) <= set(ancestors(last_line))
-        return _find(path[0] + path[-1]) if is_narrowed else None
+        regions_contain_last = set(wider_lines[1:]) <= set(ancestors(last_line))
+        return _find(path[0] + path[-1]) if regions_contain_last else None
     possible_lines = set(ancestors(last_line))
     if "internal" in possible_lines:
         # Alibaba Cloud's manual puts Jiangxi into two areas. The province is the same in both.

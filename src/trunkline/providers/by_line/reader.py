@@ -94,7 +94,8 @@ class RecordReader(ABC):
             return None
         for line in lines:
             self.conversion.saw(name, type, line)
-        weight_switch = False if weight is None and not entry.may_lack_weight else None
+        is_known_unweighted = weight is None and not entry.may_lack_weight
+        weight_switch = False if is_known_unweighted else None
         return LineRecord(name, type, data, lines, ttl, weight, weight_switch)
 
     def list_unknown_line(self, name: str, line_name: str) -> None:
@@ -113,7 +114,8 @@ class RecordReader(ABC):
                 host = entry.settings.text(self.host_field).strip()
                 name = entry.zone if host in ("@", "") else normalize_hosted_name(f"{host}.{entry.zone}")
                 by_name[name].append(entry)
-        return {name: by_name[name] for name in sorted(by_name, key=lambda name: name.split(".")[::-1])}
+        parents_first = sorted(by_name, key=lambda name: name.split(".")[::-1])
+        return {name: by_name[name] for name in parents_first}
 
 
 def _is_enabled(settings: Settings) -> bool:

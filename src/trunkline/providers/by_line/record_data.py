@@ -56,4 +56,6 @@ def _quoted(string: bytes) -> str:
 
 def _escape(match: re.Match[bytes]) -> bytes:
     character = match[0]
-    return b"\\" + character if character in b'"\\' else b"\\%03d" % character[0]
+    if character in b'"\\':
+        return b"\\" + character
+    return b"\\%03d" % character[0]

@@ -13,10 +13,10 @@ from trunkline.errors import DocumentError
 from trunkline.providers.export import ExportFile, refused
 
 MAX_UNPACKED_BYTES = 64 << 20
-"""The size of an xlsx file after unpacking. 20,000 records with five columns take less than 6 MiB."""
+"""The largest size of an xlsx file after unpacking. 20,000 records with five columns take less than 6 MiB."""
 
 MAX_CELLS = 3_000_000
-"""The cells of an xlsx file, including the empty ones before the last of each row, which take no room in the file."""
+"""The most cells in an xlsx file. Empty cells within a row count too, although they take no room in the file."""
 
 DELIMITERS = "\t,;|"
 LINES_THAT_SHOW_THE_DELIMITER = 50
@@ -40,7 +40,8 @@ def is_table(file: ExportFile) -> bool:
     """Whether the file is a workbook, or a text other than JSON."""
     if file.data.startswith((ZIP_SIGNATURE, OLD_EXCEL_SIGNATURE)):
         return True
-    return file.text.lstrip()[:1] not in ("{", "[", "")
+    first_character = file.text.lstrip()[:1]
+    return first_character not in ("{", "[", "")
 
 
 def read_sheets(file: ExportFile) -> list[Sheet]:

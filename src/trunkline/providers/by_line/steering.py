@@ -72,7 +72,8 @@ def _add_unsteered(name: str, type: str, records: Sequence[LineRecord], conversi
             "only A, AAAA and CNAME records can depend on the line, so choose records that suit all clients",
         )
     kept_records = [record for record in records if kept_line in record.lines]
-    if len({record.weight for record in kept_records} - {None}) > 1:
+    weights = {record.weight for record in kept_records if record.weight is not None}
+    if len(weights) > 1:
         difference = f"its {type} records have weights: every answer has all of them"
         conversion.differs(name, difference, "only A, AAAA and CNAME records can have weights, so delete unused ones")
     ttl = _lowest_ttl(name, type, records, conversion)
@@ -123,7 +124,8 @@ class _SteeredName:
         records = [record for answer_type in {type, *HOST_TYPES} for record in self._records.get(answer_type, ())]
         ttl = _lowest_ttl(self._name, type, records, self._conversion)
         group = groups.get(DEFAULT)
-        if group and len(groups) == 1 and group.is_a_record_set and self._records.keys() <= {type, *ADDRESS_TYPES}:
+        has_other_host_types = any(other in self._records for other in HOST_TYPES if other != type)
+        if group and len(groups) == 1 and group.is_a_record_set and not has_other_host_types:
             # Records may have values that no server can have, such as 0.0.0.0.
             self._conversion.record(self._name, type, ttl, [server.endpoint for server in group.servers])
             return
@@ -156,10 +158,14 @@ class _SteeredName:
         return {line: group for line, group in answers.items() if group}
 
     def _answer_of_custom_line(self, type: str, line: str) -> dict[str, Group | None]:
-        """The line with its answer; empty if its clients get that of their next line. It comes first everywhere."""
+        """A custom line with its answer; empty if its clients get the answer of their next line.
+
+        Custom lines precede all others, at the provider and in trunkline, so they need no ranking.
+        """
         if group := self._answer(type, [line]):
             return {line: group}
-        return {line: None} if self._has_addresses(line) and self._groups["CNAME"] else {}
+        hides_cnames = self._has_addresses(line) and bool(self._groups["CNAME"])
+        return {line: None} if hides_cnames else {}
 
     def _answer(self, type: str, lines: Sequence[str]) -> Group | None:
         """What the provider answers a client with these lines, the most important first.
@@ -189,7 +195,8 @@ class _SteeredName:
         for lines in sorted(by_lines, key=lambda lines: (len(lines), lines)):
             group = self._group(by_lines[lines])
             for line in lines:
-                if groups.setdefault(line, group) != group:
+                narrowest_group = groups.setdefault(line, group)
+                if narrowest_group != group:
                     difference = f"has records on {line} and on a group with that line: the narrower one counts"
                     self._conversion.differs(self._name, difference, "compare the answers on that line")
         return groups

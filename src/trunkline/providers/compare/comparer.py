@@ -60,7 +60,9 @@ class Comparer:
         self._draws = options.draws or self._plan.draws
         self._pace = Pace(options.rate or self._plan.rate)
         self._other = OtherServer(options.server, options.zone, self._pace, options.patience)
-        self._clients = dict(map(self._client_on, options.lines) if options.lines else self._planned_clients())
+        clients = map(self._client_on, options.lines) if options.lines else self._planned_clients()
+        self._clients = dict(clients)
+        """The address of a client on each line."""
 
     def compare(self, progress: Progress = lambda step, done, total: None) -> Comparison:
         """Compares all names. Raises OtherServerFailed if the other server answers nothing, or stops answering."""
@@ -69,7 +71,8 @@ class Comparer:
         soa = Question(self._options.zone, "SOA")
         line, client = next(iter(self._clients.items()))
         first_answer = self._other.require_answer([soa, *with_address[:1]], client)
-        same_soa = first_answer.records == self._node.expected(soa, {line: client})[line].shares.keys()
+        our_soa = self._node.expected(soa, {line: client})[line]
+        same_soa = first_answer.records == our_soa.shares.keys()
         with ThreadPoolExecutor(PARALLEL_NAMES) as pool:
             try:
                 futures = [pool.submit(self._compare_name, name) for name in self._plan.names]
@@ -112,8 +115,10 @@ class Comparer:
             equivalents = [record for draws in groups for record in draws.expected.equivalents]
             flattened_hosts.update(record for record in equivalents if record.type == "CNAME")
             self._judge(name, question, groups, tally)
-        if any(difference.kind != "existence" for difference in tally.differences):
-            tally.differences = [difference for difference in tally.differences if difference.kind != "existence"]
+        # Whether the name exists is reported only if nothing else differs.
+        other_differences = [difference for difference in tally.differences if difference.kind != "existence"]
+        if other_differences:
+            tally.differences = other_differences
         return tally
 
     def _draw_all(self, name: Name, question: Question, flattened_hosts: set[Record]) -> Sequence[Draws]:
@@ -134,13 +139,15 @@ class Comparer:
                     equivalents = dict.fromkeys(as_good_as_empty, frozenset(expected.shares))
                     expected = replace(expected, equivalents={**equivalents, **expected.equivalents})
                 draws = Draws(expected, lines, ask)
-                draws.draw(self._draws if has_records and question.type in name.types else 1)
+                needs_repeats = has_records and question.type in name.types
+                draws.draw(self._draws if needs_repeats else 1)
                 groups.append(draws)
             return groups
 
         before = self._node.expected(question, clients)
         groups = draw(before)
-        if not any(any(draws.findings()) for draws in groups):
+        has_findings = any(finding for draws in groups for finding in draws.findings())
+        if not has_findings:
             return groups
         after = self._node.expected(question, clients)
         return groups if after == before else draw(after)
@@ -160,14 +167,19 @@ class Comparer:
             different_lines: set[str] = set()
             for finding in draws.findings():
                 different_lines.update(finding.lines)
-                if not (tally.differences and _is_consequence(name, question, expected, finding)):
-                    same_findings[finding.cause, frozenset(expected.shares.items())].append((expected, finding))
+                if tally.differences and _is_consequence(name, question, expected, finding):
+                    continue
+                our_answer = frozenset(expected.shares.items())
+                same_findings[finding.cause, our_answer].append((expected, finding))
             for line, cause in draws.unanswered.items():
                 if line not in different_lines:
                     lines_by_cause[cause].append(line)
-            tally.equal += len({*draws.lines} - different_lines - draws.unanswered.keys())
-            if question.type in name.types and draws.ttl is not None and expected.ttl not in (None, draws.ttl):
-                ttls.add((draws.ttl, expected.ttl or 0))
+            equal_lines = set(draws.lines) - different_lines - draws.unanswered.keys()
+            tally.equal += len(equal_lines)
+            if draws.ttl is None or expected.ttl is None:
+                continue
+            if question.type in name.types and draws.ttl != expected.ttl:
+                ttls.add((draws.ttl, expected.ttl))
         tally.differences += [self._difference(question, findings) for findings in same_findings.values()]
         tally.unanswered += [Unanswered(*question, tuple(lines), cause) for cause, lines in lines_by_cause.items()]
         tally.ttl_differences += [TtlDifference(*question, theirs, ours) for theirs, ours in sorted(ttls)]
@@ -179,10 +191,12 @@ class Comparer:
         answers: Counter[Answer] = sum((finding.answers for _, finding in findings), Counter())
         hits = count_records(answers)
         their_shares = {record: count / answers.total() for record, count in hits.items()}
+        first_line = first.lines[0]
+        other_lines = [line for line in self._clients if line in all_lines and line != first_line]
         return Difference(
             *question,
-            lines=tuple(dict.fromkeys([first.lines[0], *(line for line in self._clients if line in all_lines)])),
-            client=self._clients[first.lines[0]],
+            lines=(first_line, *other_lines),
+            client=self._clients[first_line],
             theirs=tuple(record.shown for record in sorted(hits)),
             ours=tuple(record.shown for record in sorted(expected.shares)),
             because=expected.because,
@@ -219,7 +233,8 @@ def _group_lines(by_line: Mapping[str, Expected]) -> Sequence[tuple[Expected, Se
     """Each answer of this node, with the lines that get it for the same reason."""
     groups: dict[object, tuple[Expected, list[str]]] = {}
     for line, expected in by_line.items():
-        _, lines = groups.setdefault((frozenset(expected.shares.items()), expected.line), (expected, []))
+        answer = frozenset(expected.shares.items())
+        _, lines = groups.setdefault((answer, expected.line), (expected, []))
         lines.append(line)
     return [*groups.values()]
 
@@ -228,7 +243,9 @@ def _is_consequence(name: Name, question: Question, expected: Expected, finding:
     """Whether a finding only repeats an earlier one: a CNAME, a referral or a missing name shows in every type."""
     records = [*expected.shares, *count_records(finding.answers)]
     has_own_records = any(record.type == question.type for record in records)
-    return not has_own_records and (question.type not in name.types or is_negative(records))
+    if has_own_records:
+        return False
+    return question.type not in name.types or is_negative(records)
 
 
 def _use_of_subnets(scopes: set[int]) -> Literal["used", "scope_0", "not_returned"]:

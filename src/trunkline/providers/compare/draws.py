@@ -16,10 +16,10 @@ WEIGHTED_FACTOR = 4
 
 MAX_DRAWS = 1000
 MAX_DRAWS_ON_A_LINE = 100
-"""Suspicious shares are drawn at most so often: on all lines together, and for the sake of a single line."""
+"""The most draws for suspicious shares: on all lines together, and on one line that is suspicious by itself."""
 
 DRAWS_AFTER_A_DIFFERENCE = 3
-"""A line with a wrong answer is drawn so often, to learn whether its answers vary."""
+"""The number of draws on a line with a wrong answer. They show whether its answers vary."""
 
 Kind = Literal["records", "shares", "existence"]
 
@@ -37,7 +37,8 @@ class Draws:
     """The other server's answers to one question, on lines for which this node has the same answer.
 
     The lines take turns, so that the same queries find both what differs by line and what differs by chance.
-    `unanswered` has the cause for each line on which a query got no answer, and `ttl` the highest TTL of a right one.
+    `unanswered` has the cause for each line on which a query got no answer. `ttl` is the highest TTL of the answers
+    that match this node's.
     """
 
     def __init__(self, expected: Expected, lines: Sequence[str], ask: Callable[[str], OtherAnswer]) -> None:
@@ -98,7 +99,10 @@ class Draws:
         candidates = self._drawn_less(undecided, MAX_DRAWS_ON_A_LINE)
         if suspicious := [line for line in candidates if self._evidence([line]) >= SUSPICIOUS]:
             return suspicious
-        return undecided if drawn < MAX_DRAWS and SUSPICIOUS <= self._evidence(undecided) < CERTAIN else ()
+        if drawn >= MAX_DRAWS:
+            return ()
+        are_suspicious_together = SUSPICIOUS <= self._evidence(undecided) < CERTAIN
+        return undecided if are_suspicious_together else ()
 
     def _drawn_less(self, lines: Iterable[str], count: int) -> list[str]:
         return [line for line in lines if self._answers[line].total() < count]
@@ -117,7 +121,10 @@ class Draws:
     def _evidence(self, lines: Sequence[str]) -> float:
         """How strongly the answers on these lines contradict the share of any record."""
         weighted = self.expected.weighted
-        if not weighted or not (answers := self._pooled(lines)):
+        if not weighted:
+            return 0.0
+        answers = self._pooled(lines)
+        if not answers:
             return 0.0
         hits = count_records(answers)
         return max(evidence(hits[record], answers.total(), share) for record, share in weighted.items())

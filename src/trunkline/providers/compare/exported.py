@@ -70,10 +70,12 @@ def _read(files: Sequence[ExportFile], source: str, zone: str) -> Exported:
 
 
 def _zone_file(file: ExportFile, zone: str) -> Iterator[Seen]:
-    document = read_zone(Path(file.name), zone, decode(file.data, keep_bytes=True).text).document
+    content = decode(file.data, keep_bytes=True).text
+    document = read_zone(Path(file.name), zone, content).document
     assert isinstance(document, Zone)
     return seen_in_zone(document)
 
 
 def _client_in(network: str) -> str:
-    return str(next(iter(ip_network(network).hosts())))
+    hosts = iter(ip_network(network).hosts())
+    return str(next(hosts))

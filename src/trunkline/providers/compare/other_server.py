@@ -108,9 +108,11 @@ class OtherServer:
         self._pace = pace
         self._patience = patience
         self._lock = threading.Lock()
-        self._answers = 0
+        self._answer_count = 0
         self._failures_in_a_row: Counter[str] = Counter()
+        """Counted for each name and for each type, which are the two parts of a question."""
         self._answered: tuple[Question, str] | None = None
+        """A question and a client for which the server has answered."""
 
     def require_answer(self, questions: Sequence[Question], client: str) -> OtherAnswer:
         """The answer to the first of these questions that gets one. Raises OtherServerFailed if none does."""
@@ -126,16 +128,19 @@ class OtherServer:
         raise OtherServerFailed(self._failure(cause))
 
     def ask(self, question: Question, client: str) -> OtherAnswer:
-        """The answer for a client. Raises Trouble if there is none, or OtherServerFailed if the server has stopped
-        answering altogether."""
+        """The answer for a client.
+
+        Raises Trouble if there is none, or OtherServerFailed if the server has stopped answering altogether.
+        """
         is_hopeless = any(self._failures_in_a_row[part] >= FAILURES_IN_A_ROW for part in question)
-        answers_before = self._answers
+        count_before = self._answer_count
         try:
             answer = self._ask_once(question, client) if is_hopeless else self._ask_patiently(question, client)
         except Trouble:
             with self._lock:
                 self._failures_in_a_row.update(question)
-            if self._answered and self._answers == answers_before:
+            # If no thread got an answer meanwhile, a question that was answered before shows whether the server is up.
+            if self._answered and self._answer_count == count_before:
                 answered_question, answered_client = self._answered
                 self.require_answer([answered_question], answered_client)
             raise
@@ -168,7 +173,7 @@ class OtherServer:
                 self.trouble[str(trouble)] += 1
             raise
         with self._lock:
-            self._answers += 1
+            self._answer_count += 1
             self.scopes |= {option.scopelen for option in response.options if isinstance(option, dns.edns.ECSOption)}
         self._pace.speed_up()
         return answer

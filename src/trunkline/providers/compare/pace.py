@@ -33,7 +33,7 @@ class Pace:
         self.pause(delay)
 
     def pause(self, seconds: float) -> None:
-        """Waits so long. Raises CancelledError as soon as `cancel` has been called."""
+        """Waits for this time. Raises CancelledError as soon as `cancel` has been called."""
         if self._cancelled.wait(seconds):
             raise CancelledError
 

@@ -110,13 +110,15 @@ def make_plan(config: Config, zone: str, exported: Iterable[Seen] = ()) -> Plan:
     names[zone].types.difference_update(DELEGATION_TYPES)
     delegations = {name.name for name in names.values() if "NS" in name.types}
     names = {text: name for text, name in names.items() if delegations.isdisjoint(with_parents(text)[1:])}
-    names = {text: Name(text, is_guessed=True) for text in _guessed_names(names, zone)} | names
+    guessed = {text: Name(text, is_guessed=True) for text in _guessed_names(names, zone)}
+    names = guessed | names
     queried = [_under_wildcard(name) for _, name in sorted(names.items())]
     queried = [name for name in queried if len(name.name) <= MAX_NAME_LENGTH]
     used_lines = {line for name in queried for line in name.lines}
     lines = [*sorted(used_lines.difference(USUAL_LINES)), *USUAL_LINES]
-    answers = sum(len(name.types) or 1 for name in queried) + sum(_answers(domain, config) - 1 for domain in domains)
-    return Plan(queried, lines, max(answers, 1))
+    answers_by_type = sum(len(name.types) or 1 for name in queried)
+    further_answers_by_line = sum(_answers(domain, config) - 1 for domain in domains)
+    return Plan(queried, lines, max(answers_by_type + further_answers_by_line, 1))
 
 
 def _is_in_zone(name: str, zone: str, config: Config) -> bool:
@@ -148,14 +150,17 @@ def _compared_types(type: str) -> Sequence[str]:
     except (dns.rdatatype.UnknownRdatatype, ValueError):
         return ()
     standard_name = dns.rdatatype.to_text(code)
-    return () if standard_name in NOT_COMPARED or dns.rdatatype.is_metatype(code) else (standard_name,)
+    if standard_name in NOT_COMPARED or dns.rdatatype.is_metatype(code):
+        return ()
+    return (standard_name,)
 
 
 def _guessed_names(names: Iterable[str], zone: str) -> set[str]:
     """Names that the other server may have too: www, the names between a name and the apex, and wildcards."""
     depth = len(with_parents(zone))
     parents = {zone} | {parent for name in names for parent in with_parents(name)[1:-depth]}
-    return {f"www.{zone}", *parents, *(f"*.{parent}" for parent in parents if not parent.startswith("*."))}
+    wildcards = {f"*.{parent}" for parent in parents if not parent.startswith("*.")}
+    return {f"www.{zone}", *parents, *wildcards}
 
 
 def _under_wildcard(name: Name) -> Name:
@@ -171,6 +176,8 @@ def _answers(domain: AccessDomain, config: Config) -> int:
     for pool_ref in domain.pools:
         pool = config.pools[pool_ref.pool]
         is_weighted = "weight" in (domain.policy, pool.policy)
-        for line in {*pool_ref.lines, *(line for ref in pool.addresses for line in ref.lines)} or {DEFAULT}:
+        address_lines = [line for ref in pool.addresses for line in ref.lines]
+        lines = {*pool_ref.lines, *address_lines} or {DEFAULT}
+        for line in lines:
             answers_by_line[line] = max(answers_by_line[line], WEIGHTED_FACTOR if is_weighted else 1)
     return sum(answers_by_line.values())

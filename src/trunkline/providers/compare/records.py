@@ -26,7 +26,8 @@ class Record(NamedTuple):
     def of(cls, rdata: dns.rdata.Rdata) -> Record:
         """The record, without what clients ignore: the case of names, and how a text is split into strings."""
         if isinstance(rdata, TXTBase):
-            rdata = rdata.replace(strings=list(split_long_string(b"".join(rdata.strings))))
+            whole_text = b"".join(rdata.strings)
+            rdata = rdata.replace(strings=list(split_long_string(whole_text)))
         else:
             wire = rdata.to_digestable()
             rdata = dns.rdata.from_wire(rdata.rdclass, rdata.rdtype, wire, 0, len(wire))

@@ -37,7 +37,7 @@ def summary(comparison: Comparison) -> str:
 
 def describe(difference: Difference, comparison: Comparison, server: str) -> str:
     """One difference, with the reason for this node's answer."""
-    is_everywhere = len(difference.lines) == comparison.lines > 1
+    is_everywhere = comparison.lines > 1 and len(difference.lines) == comparison.lines
     lines = "all lines" if is_everywhere else ", ".join(difference.lines)
     theirs = _records(difference.theirs, difference.their_shares)
     if difference.their_shares:
@@ -92,7 +92,7 @@ def limits(comparison: Comparison, server: str) -> Iterator[str]:
         yield "Each answer was drawn once on each line, so weights were not compared"
         return
     drawn = f"{comparison.draws:,} draws of each answer, {WEIGHTED_FACTOR * comparison.draws:,} if it has weights"
-    percent = min(floor(comparison.confidence * 10_000), 9_999) / 100
+    percent = min(floor(comparison.confidence * 10_000), 9_999) / 100  # rounded down, and never 100
     yield f"Confidence: {drawn}, find a server with a quarter of the answers in at least {percent:g} % of runs"
 
 
@@ -100,7 +100,10 @@ def _records(data: Sequence[str], shares: Mapping[str, float]) -> str:
     texts = []
     for value in data:
         text = "NODATA" if value == NODATA.data else value
-        texts.append(f"{text} ({100 * shares[value]:.2g} %)" if shares.get(value, 1) < 0.995 else text)
+        share = shares.get(value, 1)
+        if share < 0.995:  # a higher share would be rounded to 100 %
+            text += f" ({100 * share:.2g} %)"
+        texts.append(text)
     return ", ".join(texts)
 
 

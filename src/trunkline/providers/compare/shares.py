@@ -11,8 +11,8 @@ SUSPICIOUS = 2.5
 """With this much evidence, more answers are drawn."""
 
 CERTAIN = 28.0
-"""With this much evidence, the shares differ. Chance gives it to a record less than once in 10^8 comparisons, although
-the evidence is looked at after each of a few thousand draws."""
+"""With this much evidence, the shares differ. A record reaches it by chance less than once in 10^8 comparisons, even
+though the evidence is checked after each of a few thousand draws."""
 
 
 def evidence(hits: int, draws: int, share: float) -> float:
@@ -29,5 +29,5 @@ def evidence(hits: int, draws: int, share: float) -> float:
 
 
 def confidence(draws: int, share: float) -> float:
-    """The probability that a record with this share is in at least one of so many answers."""
+    """The probability that a record with this share is in at least one of `draws` answers."""
     return 1 - (1 - share) ** draws

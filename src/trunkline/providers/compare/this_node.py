@@ -44,7 +44,7 @@ class Expected:
 
     @property
     def weighted(self) -> Mapping[Record, float]:
-        """The records that a known part of the answers has, with their shares."""
+        """The records that only some answers have, with their shares. Those with an unknown share are left out."""
         return {record: share for record, share in self.shares.items() if share is not None and share < 1}
 
     def unknown(self, answer: Answer) -> Answer:
@@ -127,12 +127,13 @@ class ThisNode:
             for record, chance in self._shares_in_pool(chosen[name], explanation).items():
                 chances[record].append(pool_chance * chance)
         add_up = sum if domain.policy == "weight" else _any_of
-        shares = {record: _rounded(add_up(of_pools)) for record, of_pools in chances.items()}
-        if of_other_networks := _records_of_other_networks(explanation):
-            return dict.fromkeys([*shares, *of_other_networks])  # the other server may keep the client at any of them
+        shares = {record: _rounded(add_up(chances_in_pools)) for record, chances_in_pools in chances.items()}
+        if other_records := _records_of_other_networks(explanation):
+            # The other server may keep the client at any of these records, so no share is known.
+            return dict.fromkeys([*shares, *other_records], None)
         cname_share = sum(share for record, share in shares.items() if record.type == "CNAME")
         if _rounded(cname_share) > 1:  # the domain names of several pools take turns
-            return dict.fromkeys(shares)
+            return dict.fromkeys(shares, None)
         return shares
 
     def _shares_in_pool(self, considered: Considered, explanation: Explanation) -> Mapping[Record, float]:

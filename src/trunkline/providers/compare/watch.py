@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Iterator
 from datetime import datetime
-from typing import NoReturn
+from typing import NamedTuple, NoReturn
 
 from trunkline.cli.errors import escape
 from trunkline.errors import TrunklineError
@@ -13,7 +13,12 @@ from trunkline.providers.compare import report
 from trunkline.providers.compare.other_server import Question
 from trunkline.providers.compare.result import Comparison, Difference
 
-Key = tuple[Question, object]
+
+class Key(NamedTuple):
+    """Identifies a difference from one round to the next."""
+
+    question: Question
+    answers: object
 
 
 class Changes:
@@ -28,7 +33,7 @@ class Changes:
         """The lines of the log for a round. A difference has not ended if its question was left unanswered."""
         server = self._server
         unanswered = {Question(question.name, question.type) for question in comparison.unanswered}
-        present = {key: text for key, text in self._differences.items() if key[0] in unanswered}
+        present = {key: text for key, text in self._differences.items() if key.question in unanswered}
         for difference in comparison.differences:
             present[_key(difference)] = report.describe(difference, comparison, server)
         yield from (f"+ {text}" for key, text in present.items() if key not in self._differences)
@@ -59,8 +64,8 @@ def _key(difference: Difference) -> Key:
     """What identifies a difference in the next round. Lines and records are left out if chance decides them."""
     question = Question(difference.name, difference.type)
     if difference.their_shares or difference.our_shares:
-        return question, difference.ours
-    return question, (difference.ours, difference.theirs, frozenset(difference.lines))
+        return Key(question, difference.ours)
+    return Key(question, (difference.ours, difference.theirs, frozenset(difference.lines)))
 
 
 def _log(texts: list[str]) -> None:

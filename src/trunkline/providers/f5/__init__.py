@@ -50,7 +50,8 @@ def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
     topology = Topology(objects, global_settings)
     names = _names(objects)
     for (name, _), entry in names.items():
-        with conversion.reading(name, f"its wide IP for {entry.type.upper()}" if entry.type else ""):
+        part = f"its wide IP for {entry.type.upper()}" if entry.type else ""
+        with conversion.reading(name, part):
             conversion.saw(name, entry.type.upper())
             for shared in objects.all("global-settings"):
                 shared.settings.use()
@@ -77,20 +78,25 @@ def _names(objects: Objects) -> dict[tuple[str, str], Entry]:
     spellings = [(entry.short_name, entry) for entry in entries]
     for entry in entries:
         aliases = entry.settings.peek("aliases")
-        spellings += [(without_folder(alias), entry) for alias in (aliases if isinstance(aliases, dict) else ())]
+        if isinstance(aliases, dict):
+            spellings += [(without_folder(alias), entry) for alias in aliases]
     names: dict[tuple[str, str], Entry] = {}
     for spelling, entry in spellings:
         with objects.conversion.reading_object(spelling):
             entry.settings.use()
             name = _dns_name(spelling)
-            if names.setdefault((name, entry.type), entry) is not entry:
+            first_entry = names.setdefault((name, entry.type), entry)
+            if first_entry is not entry:
                 text = f"the wide IP {entry.name} has this name too: only the first is converted"
                 objects.conversion.differs(name, text, "remove one of them")
     return names
 
 
 def _list_wildcards(names: Collection[str], conversion: Conversion) -> None:
-    """Lists each wildcard that other names interrupt. On BIG-IP it matches all that has no wide IP of its own."""
+    """Lists each wildcard with other wide IPs below its parent.
+
+    On BIG-IP, a wildcard matches every name without a wide IP of its own. In DNS, existing names hide it (RFC 4592).
+    """
     for name in sorted(names):
         for parent in with_parents(name.removeprefix("*."))[1:]:
             if f"*.{parent}" in names:

@@ -24,7 +24,7 @@ def without_weight(server: Server) -> Server:
 
 
 def group_of(servers: Iterable[Server], policy: str, name: str) -> Group:
-    """A group in a form in which groups that answer alike are equal."""
+    """A normalized group: two groups that answer alike are equal."""
     members = tuple(servers)
     if len(members) > 1 and policy == "weight":
         return Group(members, policy=policy, name=name)
@@ -63,7 +63,8 @@ def as_one_group(chain: Chain) -> Group | None:
 def merged(draw: Draw) -> Chain:
     """One chain for a draw: the first choices of all its chains, then their second choices, and so on."""
     if len(draw) == 1:
-        return draw[0][1]
+        _, only_chain = draw[0]
+        return only_chain
     weights = [weight for weight, _ in draw]
     groups: list[Group] = []
     for level in zip_longest(*(_levels(chain) for _, chain in draw)):
@@ -84,14 +85,16 @@ def merges_exactly(draw: Draw) -> bool:
 
 
 def _keeps_its_share(levels: Chain) -> bool:
+    """Whether a chain keeps its share after merging. Its first choice must never fail, or be its only server."""
     first = levels[0]
     if first.policy == "round_robin":
         return False
-    return not first.has_checks or (len(levels) == 1 and len(first.servers) == 1)
+    has_one_server = len(levels) == 1 and len(first.servers) == 1
+    return has_one_server or not first.has_checks
 
 
 def _levels(chain: Chain) -> Chain:
-    """A chain that has a group for each server of a sequence."""
+    """The chain with each sequence split into one group for each of its servers."""
     levels = []
     for group in chain:
         if group.policy == "sequence":
@@ -103,13 +106,15 @@ def _levels(chain: Chain) -> Chain:
 
 def _merged_groups(groups: Sequence[tuple[int, Group]]) -> Group:
     if len(groups) == 1:
-        return groups[0][1]
+        _, only_group = groups[0]
+        return only_group
     shares: dict[Server, Fraction] = {}
     for weight, group in groups:
         total = sum(server.weight for server in group.servers)
         for server in group.servers:
             unweighted = without_weight(server)
-            shares[unweighted] = shares.get(unweighted, Fraction()) + Fraction(weight * server.weight, total)
+            share = Fraction(weight * server.weight, total)
+            shares[unweighted] = shares.get(unweighted, Fraction()) + share
     weights = whole_weights(shares.values())
     servers = [replace(server, weight=weight) for server, weight in zip(shares, weights, strict=True)]
     returns_all = all(group.policy == "round_robin" for _, group in groups)

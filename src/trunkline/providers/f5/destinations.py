@@ -20,7 +20,7 @@ PORTS = {
     **{"radan-http": 8088, "pcsync-https": 8443, "ddi-tcp-1": 8888, "cslistener": 9000, "websm": 9090},
     "tungsten-https": 9443,
 }
-"""The names that BIG-IP has for common ports. Some differ from those of this machine, which has the others."""
+"""The names that BIG-IP has for common ports. Some differ from /etc/services, which is used for all others."""
 
 _ROUTE_DOMAIN = re.compile(r"%\d+")
 
@@ -33,7 +33,7 @@ class Destination(NamedTuple):
 
 
 def read_destination(text: str) -> Destination:
-    """Raises Unusable if the text is no destination."""
+    """Splits a destination into address and port. Raises Unusable if the text is not a destination."""
     bare = text.rpartition("/")[2]
     separator = ":" if bare.count(":") == 1 else "."
     address, _, port = bare.rpartition(separator)

@@ -13,19 +13,20 @@ HOUSEKEEPING = (
     *("auto-discovery", "automatic-configuration-", "cache-ldns-", "domain-name-check", "forward-status", "gtm-sets-"),
     *("heartbeat-", "iquery-", "monitor-disabled-", "nethsm-", "peer-leader", "synchroniz", "wideip-zone-"),
 )
-"""How the general settings begin that concern only the operation of the BIG-IP devices."""
+"""The prefixes of the general settings that concern only the operation of the BIG-IP devices."""
 
 FOR_LISTED_FEATURES = (
     *("drain-persistent-", "static-persist-", "ignore-ltm-rate-", "ignore-path-ttl", "nsec3-", "send-wildcard-rrs"),
     *("allow-nxdomain-", "default-probe-", "hops-", "inactive-", "ldns-update-", "max-synchronous-", "metrics-"),
     *("path-ttl", "paths-retry", "addresses"),
 )
-"""How the settings begin that only tune what is listed where it is used: persistence, dynamic modes, BIND, DNSSEC."""
+"""The prefixes of the settings for persistence, dynamic modes, BIND and DNSSEC. These features are listed where they
+are used."""
 
 
 @dataclass(slots=True)
 class GlobalSettings:
-    """The defaults are those of BIG-IP. `failure_rcode` is empty unless it replaces the answer of BIND."""
+    """The settings, with BIG-IP's defaults. `failure_rcode` is empty unless it replaces the answer of BIND."""
 
     longest_match: bool = True
     allow_zero_scores: bool = True
@@ -36,13 +37,14 @@ class GlobalSettings:
 
 
 def read_global_settings(objects: Objects) -> GlobalSettings:
-    """A part that cannot be read is listed, and its defaults apply."""
+    """Reads the global settings. A part that cannot be read is listed, and its defaults apply."""
     values = GlobalSettings()
     for entry in objects.all("global-settings"):
         settings = entry.settings
         with objects.conversion.reading_object(settings.label):
             keys = settings.keys()
-            settings.skip(*(key for key in keys if key.startswith((*HOUSEKEEPING, *FOR_LISTED_FEATURES))))
+            ignored_keys = [key for key in keys if key.startswith((*HOUSEKEEPING, *FOR_LISTED_FEATURES))]
+            settings.skip(*ignored_keys)
             if entry.name == "general":
                 values.allow_zero_scores = is_on(settings, "topology-allow-zero-scores", default=True)
                 values.virtuals_depend_on_server = is_on(settings, "virtuals-depend-on-server-state", default=True)

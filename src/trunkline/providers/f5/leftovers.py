@@ -14,7 +14,7 @@ from trunkline.providers.f5.syntax import Stanza
 from trunkline.providers.f5.topology import Topology
 
 READ_ELSEWHERE = ("wideip", "topology", "global-settings", "distributed-app", "rule")
-"""The kinds of which all objects are read in another place. iRules are listed for the wide IPs that have them."""
+"""The kinds whose objects are all read by other code. iRules are listed for the wide IPs that have them."""
 
 LISTENERS = ("listener", "listener-doh-proxy", "listener-doh-server")
 LISTENER_SETTINGS = (
@@ -85,7 +85,7 @@ def list_other_modules(stanzas: Sequence[Stanza], conversion: Conversion) -> Non
 
 
 def _read_unused(conversion: Conversion, entry: Entry, read: Callable[[Entry], object]) -> None:
-    """An error in an unused object changes no answer, so it is only a note."""
+    """Reads an unused object. An error in it changes no answer, so it is only a note."""
     try:
         read(entry)
     except ValueError as error:
@@ -103,7 +103,8 @@ def _read_pool(servers: Servers, entry: Entry) -> None:
 def _read_listener(entry: Entry) -> None:
     settings = entry.settings
     settings.skip(*LISTENER_SETTINGS)
-    settings.skip(*(key for key in ("rules", "pool") if settings.peek(key) in ({}, "none")))
+    empty_keys = [key for key in ("rules", "pool") if settings.peek(key) in ({}, "none")]
+    settings.skip(*empty_keys)
 
 
 def _note_unused_pools(objects: Objects) -> None:

@@ -75,7 +75,8 @@ class Monitor:
         if "protocol" not in body:
             body = body | _stand_in(number)
         elif number is None and body["protocol"] != "ping":
-            body = {key: body[key] for key in ("name", "interval", "timeout", "evaluation_count")} | _stand_in(None)
+            name_and_timing = {key: body[key] for key in ("name", "interval", "timeout", "evaluation_count")}
+            body = name_and_timing | _stand_in(None)
             text = f"the monitor {self.name} has no known port to check ({self.alias.port or port or 'any'}): it pings"
             caveats.append(Caveat(text, "set the port of the address's monitor"))
         number = None if body["protocol"] == "ping" else number
@@ -117,7 +118,7 @@ def _read(conversion: Conversion, name: str, type: str, settings: Settings) -> M
     if is_on(settings, "transparent"):
         text = f"the monitor {name} is transparent, but trunkline checks the destination directly"
         monitor.caveats.append(Caveat(text, "route the nodes' checks through the server"))
-    defaults = BUILT_IN.get(parent, (type, {}))[1]
+    _, defaults = BUILT_IN.get(parent, (type, {}))
     send = optional_text(settings, "send") if "send" in settings else defaults.get("send", "")
     receive = optional_text(settings, "recv") if "recv" in settings else defaults.get("recv", "")
     _add_conversation(conversion, monitor, settings, _unescaped(send), receive)
@@ -125,7 +126,7 @@ def _read(conversion: Conversion, name: str, type: str, settings: Settings) -> M
 
 
 def _timing(settings: Settings) -> Body:
-    """BIG-IP believes the first failure, unless ignore-down-response makes it wait for `timeout`."""
+    """The timing of a monitor. One failure counts, unless ignore-down-response makes BIG-IP wait for `timeout`."""
     interval = max(settings.number("interval", DEFAULT_INTERVAL), 1)
     timeout = settings.number("timeout", 120)
     count = ceil(timeout / interval) if is_on(settings, "ignore-down-response") else 1
@@ -143,7 +144,8 @@ def _add_conversation(conversion: Conversion, monitor: Monitor, settings: Settin
         monitor.body |= {"protocol": protocol, "packets": min(max(attempts, 1), MAX_PACKETS)}
     else:
         monitor.body |= {"protocol": protocol, **_payload(send)}
-    expectation = {"absent_pattern" if is_reverse else "pattern": PATTERN_FLAGS + receive}
+    pattern_field = "absent_pattern" if is_reverse else "pattern"
+    expectation = {pattern_field: PATTERN_FLAGS + receive}
     if receive and _is_valid(conversion, monitor.body | expectation):
         monitor.body |= expectation
     elif receive or is_reverse:
@@ -161,10 +163,13 @@ def _web_request(conversion: Conversion, monitor: Monitor, settings: Settings, s
     body: Body = {"protocol": monitor.type, **(request or {}), "status_codes": ANY_STATUS, **tls}
     is_http = request is not None and _is_valid(conversion, monitor.body | body)
     if not is_http:
-        body = {"protocol": "tcp", **_payload(send if "\n" in send else f"{send}\r\n")}
+        terminated_send = send if "\n" in send else f"{send}\r\n"
+        body = {"protocol": "tcp", **_payload(terminated_send)}
         if monitor.type == "https":
-            body |= {"tls": True} | {key: tls[key] for key in tls.keys() - {"sni"}}
-    with_codes = body | {"status_codes": [int(code) if code.isdecimal() else code for code in codes]}
+            body["tls"] = True
+            body |= {key: value for key, value in tls.items() if key != "sni"}
+    status_codes = [int(code) if code.isdecimal() else code for code in codes]
+    with_codes = body | {"status_codes": status_codes}
     if codes and not is_reverse and _is_valid(conversion, monitor.body | with_codes):
         return with_codes
     if codes or (authorization and not is_http):
@@ -181,9 +186,10 @@ def _http_fields(send: str, authorization: str) -> Body | None:
     request = _REQUEST_LINE.fullmatch(request_line)
     if request is None:
         return None
-    fields: Body = {"path": request[2]}
-    if request[1] != "GET":
-        fields["method"] = request[1]
+    method, path = request.groups()
+    fields: Body = {"path": path}
+    if method != "GET":
+        fields["method"] = method
     headers = {"Authorization": authorization} if authorization else {}
     for line in header_lines:
         name, _, value = (part.strip() for part in line.partition(":"))
@@ -206,11 +212,14 @@ def _authorization(monitor: Monitor, settings: Settings) -> str:
         text = f"the monitor {monitor.name} has a password that only BIG-IP can decrypt: checks are made without it"
         monitor.caveats.append(Caveat(text, "add the header Authorization to the monitor"))
         return ""
-    return f"Basic {b64encode(f'{username}:{password}'.encode()).decode()}" if username else ""
+    if not username:
+        return ""
+    credentials = f"{username}:{password}".encode()
+    return f"Basic {b64encode(credentials).decode()}"
 
 
 def _tls(monitor: Monitor, settings: Settings) -> Body:
-    """BIG-IP sends a name in the handshake only if the monitor has one."""
+    """The fields for TLS. BIG-IP sends a name in the handshake only if the monitor has one."""
     certificate = optional_text(settings, "cert")
     settings.skip("key")  # it belongs to the certificate
     if certificate:

@@ -17,8 +17,11 @@ EXPORT_ALL = "export all partitions, and import their files together"
 
 @dataclass(eq=False, slots=True)
 class Entry:
-    """An object. `type` is the word between kind and name, as in `pool a` or `monitor http`; version 11 has none for
-    pools and wide IPs."""
+    """An object of the configuration.
+
+    `type` is the word between kind and name, as in `pool a` or `monitor http`. In version 11, pools and wide IPs have
+    no type.
+    """
 
     name: str
     type: str
@@ -42,7 +45,9 @@ class Objects:
         for (kind, type, name), block in blocks.items():
             settings = _inherited(type, block, blocks) if kind == "monitor" else block
             entry = Entry(name, type, conversion.settings(settings, f"{TITLES.get(kind, kind)} {name}"))
-            self._entries[kind][type if kind in ("pool", "wideip") else "", name] = entry
+            # Only pools and wide IPs can have the same name in several types.
+            key_type = type if kind in ("pool", "wideip") else ""
+            self._entries[kind][key_type, name] = entry
             if kind == "server":
                 self._add_virtual_servers(entry)
 
@@ -87,7 +92,7 @@ class Objects:
         raise Unusable(f"the virtual server {plain_name(member)} is not in the export", EXPORT_ALL)
 
     def _look_up(self, kind: str, reference: str, type: str) -> Entry | None:
-        """Within a partition, tmsh lists the objects without their folder, although others refer to them with it."""
+        """Finds an object. Within a partition, tmsh lists objects without their folder, but references include it."""
         entries = self._entries[kind]
         name = plain_name(reference)
         if entry := entries.get((type, name)):
@@ -143,8 +148,10 @@ def optional_text(settings: Settings, key: str) -> str:
 
 
 def _blocks(stanzas: Iterable[Stanza]) -> dict[tuple[str, str, str], Block]:
-    """The last definition of each object. An earlier one that differs becomes a setting that nothing reads, so it is
-    listed for the names that use the object."""
+    """The last definition of each object.
+
+    An earlier one that differs becomes a setting that nothing reads, so it is listed for the names that use the object.
+    """
     blocks: dict[tuple[str, str, str], Block] = {}
     for stanza in stanzas:
         identity = _identity(stanza.header)
@@ -165,12 +172,16 @@ def _identity(header: tuple[str, ...]) -> tuple[str, str, str]:
 
 
 def _inherited(type: str, block: Block, blocks: dict[tuple[str, str, str], Block]) -> Block:
-    """The settings of a monitor, completed by those of its ancestors. `defaults-from` remains only if it names a
-    monitor that is not in the export."""
+    """The settings of a monitor, completed by those of its ancestors.
+
+    `defaults-from` remains only if it names a monitor that is not in the export.
+    """
     settings = dict(block)
     ancestors = set()
-    while (parent := ("monitor", type, plain_name(str(settings.get("defaults-from"))))) in blocks:
-        if parent in ancestors:
+    while True:
+        parent_name = plain_name(str(settings.get("defaults-from")))
+        parent = ("monitor", type, parent_name)
+        if parent not in blocks or parent in ancestors:
             break
         ancestors.add(parent)
         del settings["defaults-from"]
@@ -179,6 +190,7 @@ def _inherited(type: str, block: Block, blocks: dict[tuple[str, str, str], Block
 
 
 def _splits(member: str) -> Iterator[tuple[str, str]]:
+    """All ways to split a text into two at a colon."""
     for index, character in enumerate(member):
         if character == ":":
             yield member[:index], member[index + 1 :]

@@ -83,7 +83,7 @@ class Pool:
     @property
     def is_sticky(self) -> bool:
         """Whether a client keeps its member."""
-        return any(step.mode == "static-persistence" for step in self.steps[:1])
+        return bool(self.steps) and self.steps[0].mode == "static-persistence"
 
     def traits(self) -> list[Traits]:
         """What the topology of a wide IP knows of the pool: its name, together with the traits of each member."""
@@ -98,7 +98,8 @@ class Pool:
             if not step.respects_health:
                 servers = [Server(server.endpoint, server.weight) for server in servers]
             if step.mode == "fallback-ip":
-                groups.append(group_of([Server(self.fallback_ip)], "sequence", f"{without_folder(self.name)} fallback"))
+                name = f"{without_folder(self.name)} fallback"
+                groups.append(group_of([Server(self.fallback_ip)], "sequence", name))
             elif step.mode == "topology":
                 groups += self._by_score(servers, scores)
             else:
@@ -109,7 +110,8 @@ class Pool:
         tiers: dict[float, list[Server]] = {}
         for server, score in zip(servers, scores, strict=True):
             if score is not None:
-                tiers.setdefault(score if self.max_answers == 1 else 0, []).append(server)
+                tier = score if self.max_answers == 1 else 0  # an answer with several addresses has all members
+                tiers.setdefault(tier, []).append(server)
         return [self._group(tiers[score], "round-robin") for score in sorted(tiers, reverse=True)]
 
     def _group(self, servers: Sequence[Server], mode: str) -> Group:
@@ -117,8 +119,13 @@ class Pool:
             servers = [server for server in servers if server.weight > 0]
         else:
             servers = list(map(without_weight, servers))
-        policy = "sequence" if mode == "global-availability" else "weight"
-        return group_of(servers, "round_robin" if self.max_answers > 1 else policy, without_folder(self.name))
+        if self.max_answers > 1:
+            policy = "round_robin"
+        elif mode == "global-availability":
+            policy = "sequence"
+        else:
+            policy = "weight"
+        return group_of(servers, policy, without_folder(self.name))
 
 
 def read_pool(servers: Servers, entry: Entry, record_type: str) -> Pool:
@@ -138,10 +145,9 @@ def read_pool(servers: Servers, entry: Entry, record_type: str) -> Pool:
             _add_virtual_server(pool, servers, name, member, pool_rule)
     if entry.type != "cname":
         pool.members = [member for member in pool.members if _has_type(member.server.endpoint, record_type)]
-        addresses = (
-            read_address(settings.text(key, "any")) for key in ("fallback-ip", "fallback-ipv4", "fallback-ipv6")
-        )
-        pool.fallback_ip = next((address for address in list(addresses) if _has_type(address, record_type)), "")
+        fallback_keys = ("fallback-ip", "fallback-ipv4", "fallback-ipv6")
+        addresses = [read_address(settings.text(key, "any")) for key in fallback_keys]
+        pool.fallback_ip = next((address for address in addresses if _has_type(address, record_type)), "")
         _read_max_answers(pool, settings)
     _read_modes(pool, settings, respects_health=servers.global_settings.fallback_respects_health)
     _read_health_options(pool, settings)
@@ -153,7 +159,13 @@ def read_pool(servers: Servers, entry: Entry, record_type: str) -> Pool:
 
 def in_order(members: dict[str, Settings]) -> list[tuple[str, Settings]]:
     """The members of a pool, or the pools of a wide IP, in their configured order."""
-    return sorted(members.items(), key=lambda item: item[1].number("member-order", item[1].number("order", 0)))
+
+    def position(member: tuple[str, Settings]) -> int:
+        _, settings = member
+        order = settings.number("order", 0)
+        return settings.number("member-order", order)
+
+    return sorted(members.items(), key=position)
 
 
 def read_ratio(settings: Settings) -> int:
@@ -199,18 +211,20 @@ def _add_host_name(pool: Pool, name: str, settings: Settings) -> None:
 
 
 def _read_max_answers(pool: Pool, settings: Settings) -> None:
-    """trunkline answers with one address of a pool, or with all that are up."""
-    pool.max_answers = max(settings.number("max-answers-returned", settings.number("max-address-returned", 1)), 1)
+    """Reads how many addresses an answer has. trunkline answers with one address of a pool, or with all that are up."""
+    older_setting = settings.number("max-address-returned", 1)
+    pool.max_answers = max(settings.number("max-answers-returned", older_setting), 1)
     if 1 < pool.max_answers < len(pool.members):
         text = f"the pool {pool.name} answers with all members that are up, on BIG-IP with at most {pool.max_answers}"
         pool.caveats.append(Caveat(text, "for one address in each answer, set the policy weight"))
 
 
 def _read_modes(pool: Pool, settings: Settings, *, respects_health: bool) -> None:
-    """The fallback mode ignores health, unless a global setting says otherwise."""
+    """Adds a step for each mode. The fallback mode ignores health, unless `respects_health` is set."""
     modes = [settings.choice(key, MODES, default) for key, default in MODE_SETTINGS.items()]
     for position, mode in enumerate(modes):
-        step = Step(mode, respects_health or position < len(modes) - 1)
+        is_fallback = position == len(modes) - 1
+        step = Step(mode, respects_health or not is_fallback)
         if mode in FINAL_MODES:
             pool.final_mode = mode
             return
@@ -226,9 +240,10 @@ def _read_modes(pool: Pool, settings: Settings, *, respects_health: bool) -> Non
 
 def _list_replaced_mode(pool: Pool, mode: str, step: Step) -> None:
     """Lists a mode without an equivalent, unless it never has a choice."""
-    takes_all = ("round-robin", "global-availability", "static-persistence")
-    is_idle = step.respects_health and any(earlier.mode in takes_all for earlier in pool.steps)
-    if is_idle or len({member.server.endpoint for member in pool.members}) < 2:
+    modes_for_all_members = ("round-robin", "global-availability", "static-persistence")
+    is_never_reached = step.respects_health and any(earlier.mode in modes_for_all_members for earlier in pool.steps)
+    endpoints = {member.server.endpoint for member in pool.members}
+    if is_never_reached or len(endpoints) < 2:
         return
     if mode == "static-persistence":
         text = f"the pool {pool.name} uses static-persistence, which became sticky answers for each /24 or /48"

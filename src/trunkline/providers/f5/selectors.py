@@ -66,7 +66,8 @@ class Selector:
         """Whether it selects the client, pool or member with these traits."""
         if any(exception.selects(traits) for exception in self.exceptions):
             return False
-        return not self.traits.isdisjoint(traits) or any(part.selects(traits) for part in self.parts)
+        shares_a_trait = not self.traits.isdisjoint(traits)
+        return shares_a_trait or any(part.selects(traits) for part in self.parts)
 
     def tree(self) -> Iterator[Selector]:
         """This selector and all that it consists of."""
@@ -116,7 +117,8 @@ class Selectors:
         region.exceptions.append(excluded)
         if members and all(member.startswith("not ") for member in members):
             region.traits.add(DEFAULT)
-        if next(islice(region.tree(), MAX_REGION_PARTS, None), None):
+        parts_beyond_limit = islice(region.tree(), MAX_REGION_PARTS, None)
+        if any(parts_beyond_limit):
             raise Unusable(f"the region {entry.name} contains too many other regions")
         self._regions[entry] = region
         return region
@@ -162,7 +164,9 @@ def _lines(kind: str, value: str) -> list[str]:
     elif kind == "isp":
         line = CARRIERS.get(value.lower())
     elif kind == "state" and value.startswith("CN/"):
-        line = _provinces().get(_PROVINCE_SUFFIX.sub("", _letters(value.removeprefix("CN/"))))
+        full_name = _letters(value.removeprefix("CN/"))
+        short_name = _PROVINCE_SUFFIX.sub("", full_name)
+        line = _provinces().get(short_name)
     return [line] if line else []
 
 

@@ -92,9 +92,9 @@ class Servers:
             address.skip("translation")  # the address behind NAT, at which BIG-IP devices reach each other
             address.skip("explicit-link-name")  # links are listed for their whole data centre
         own_addresses = tuple(filter(None, map(read_address, addresses)))
-        is_on_itself = is_enabled(settings)
+        is_server_enabled = is_enabled(settings)
         datacenter_name = datacenter.name if datacenter else plain_name(name)
-        return Host(datacenter_name, own_addresses, self.rule(settings), is_on_itself and is_datacenter_enabled)
+        return Host(datacenter_name, own_addresses, self.rule(settings), is_server_enabled and is_datacenter_enabled)
 
     def virtual_server(self, server: Entry, entry: Entry, dependencies: Sequence[str] = ()) -> VirtualServer:
         """A virtual server with the checks of all those that it depends on, directly or through others."""
@@ -130,7 +130,7 @@ class Servers:
                 return Rule(monitors, len(monitors))
             case ["min" | "require", *_]:
                 raise Unusable(f"the monitor rule of {settings.label} is not valid: {' '.join(words)}")
-        monitors = self._monitors(words[::2])
+        monitors = self._monitors(words[::2])  # every second word is `and`
         return Rule(monitors, len(monitors))
 
     def _monitors(self, names: Sequence[str]) -> tuple[Monitor, ...]:
@@ -202,14 +202,15 @@ def _add_dependency(virtual_server: VirtualServer, other: VirtualServer) -> None
 def _combined(requirements: Sequence[Requirement]) -> tuple[tuple[Check, ...], str, bool]:
     """The checks and the judgement of an address that must meet all requirements, and whether they mean the same."""
     checks = tuple(dict.fromkeys(check for requirement in requirements for check in requirement.checks))
-    mandatory = {
-        check for checks_of_rule, needed in requirements if needed == len(checks_of_rule) for check in checks_of_rule
-    }
+    strict = [requirement for requirement in requirements if requirement.needed == len(requirement.checks)]
+    mandatory = {check for requirement in strict for check in requirement.checks}
     if len(mandatory) == len(checks):
-        return checks, "all_ok" if len(checks) > 1 else "any_ok", True
+        judgement = "all_ok" if len(checks) > 1 else "any_ok"
+        return checks, judgement, True
     partial = {requirement for requirement in requirements if requirement.needed < len(requirement.checks)}
     may_fail = max(len(requirement.checks) - requirement.needed for requirement in partial)
     needed = max(len(checks) - may_fail, 1)
     needed_by = {judgement.value: checks_needed(judgement, len(checks)) for judgement in PARTIAL_JUDGEMENTS}
     judgement = min(needed_by, key=lambda name: abs(needed_by[name] - needed))
-    return checks, judgement, not mandatory and len(partial) == 1 and needed_by[judgement] == needed
+    is_exact = not mandatory and len(partial) == 1 and needed_by[judgement] == needed
+    return checks, judgement, is_exact

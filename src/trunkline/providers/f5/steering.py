@@ -107,7 +107,7 @@ class WideIp:
             rank: float = position if self.mode == "global-availability" else 0
             if self.mode == "topology" and len(self.pools) > 1:
                 pool_scores = {scores.of(traits, client) for traits in pool.traits()}
-                rank = -max(pool_scores)
+                rank = -max(pool_scores)  # the highest score comes first
                 if len(pool_scores) > 1:
                     self.choice_caveats[SPANS_SITES] = None
             weight = ratio if self.mode == "ratio" else 1
@@ -141,7 +141,9 @@ class WideIp:
                 return None
             weights[group] = weights.get(group, 0) + weight
         steering = Steering([replace(group, weight=weight) for group, weight in weights.items()], "weight")
-        last_resort = without_repeats([*weights, *self._chain(draws[1:])])[len(without_repeats(weights)) :]
+        whole_chain = without_repeats([*weights, *self._chain(draws[1:])])
+        drawn_count = len(without_repeats(weights))
+        last_resort = whole_chain[drawn_count:]
         if not last_resort:
             return self._with_all_down(steering)
         if not last_resort[0].is_a_record_set:
@@ -178,7 +180,8 @@ class WideIp:
     def _with_all_down(self, steering: Steering) -> Steering:
         """Adds the answer for when all servers are down. BIG-IP's BIND has the addresses of all members."""
         lines = {line for group in steering.groups for line in group.lines}
-        if not any(can_fail(group for group in steering.groups if line in group.lines) for line in lines):
+        chains = ([group for group in steering.groups if line in group.lines] for line in lines)
+        if not any(map(can_fail, chains)):
             return steering
         if DROPPED in self.caveats:
             return replace(steering, all_down="servfail")

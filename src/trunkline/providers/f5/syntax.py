@@ -27,11 +27,13 @@ RECORD_TYPES = ("a", "aaaa", "cname", "mx", "naptr", "srv")
 _MODULES = "gtm|ltm|net|sys|apm|asm|auth|cli|cm|pem|security|analytics|ilx|wam|wom"
 _HEADER = re.compile(rf"^(?:[ \t]*gtm|{_MODULES}) [^\n{{]*\{{", re.MULTILINE)
 _TOKEN = re.compile(r'^[ \t]*#.*|(?:"(?:[^"\\]|\\[\s\S])*"|\\.|[^\s{}"])+|[{}\n"]', re.MULTILINE)
+"""Matches a comment, a word with any quoted parts, a brace, a line end, or a quote that is never closed."""
 _QUOTE_OR_ESCAPE = re.compile(r'"|\\(["\\?*#;{} ])')
 _TERMINAL_OUTPUT = re.compile(
     r"\x1b\[[0-9;?]*[A-Za-z]|\x1b[=>]|\x08|---\(less(?: \d+%)?\)---|^\(END\)|Display all \d+ items\? \(y/n\) ?y?",
     re.MULTILINE,
 )
+"""Matches what a terminal adds to the output: control sequences, and the prompts of the pager."""
 _COMMENT_OR_PROMPT = re.compile(r"\s*(#|\[.*\].*[#$]|.*\(tmos[\w.-]*\)#|(\S*[#$] *)?tmsh |$)")
 _CLOSING_LINE = re.compile(r"^[ \t]*\}[ \t]*$", re.MULTILINE)
 
@@ -55,8 +57,9 @@ class ParsedFile:
 
 
 def parse(file: ExportFile) -> ParsedFile:
-    """Raises DocumentError if an object is incomplete, because others may then be missing too."""
-    text = _TERMINAL_OUTPUT.sub("", re.sub(r"\r+\n", "\n", file.text)).replace("\r", "")
+    """The objects in a file. Raises DocumentError if one is incomplete, because others may then be missing too."""
+    text = re.sub(r"\r+\n", "\n", file.text)
+    text = _TERMINAL_OUTPUT.sub("", text).replace("\r", "")
     starts = [match.start() for match in _HEADER.finditer(text)]
     parsed = ParsedFile()
     line_number = 1
@@ -67,7 +70,8 @@ def parse(file: ExportFile) -> ParsedFile:
         except _Damaged as error:
             raise refused(file, f"the object in line {line_number} {error}", "export it again") from None
         line_number += part.count("\n")
-        for number, line in enumerate(rest.split("\n"), start=line_number - rest.count("\n")):
+        first_line_of_rest = line_number - rest.count("\n")
+        for number, line in enumerate(rest.split("\n"), start=first_line_of_rest):
             if not _COMMENT_OR_PROMPT.match(line):
                 parsed.stray_lines.append(number)
     return parsed

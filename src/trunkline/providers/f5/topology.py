@@ -73,7 +73,7 @@ class Topology:
         self._records.sort(key=lambda record: record.rank)
         self._caveats += self._unknown_destinations()
         self._positions: dict[Trait, list[int]] = defaultdict(list)
-        """For each trait, the positions of the records whose destination may select what has it."""
+        """For each trait, the positions of the records whose destination mentions it."""
         for position, record in enumerate(self._records):
             for selector in record.destination.tree():
                 for trait in selector.traits:
@@ -82,10 +82,13 @@ class Topology:
     def scores(self, candidates: Iterable[Traits]) -> Scores:
         """The scores of these pools and members. The current name becomes a user of the records that concern them."""
         records = {traits: self._records_for(traits) for traits in candidates}
-        used = {id(record): record for records_of_one in records.values() for record in records_of_one}.values()
+        by_id = {id(record): record for matching in records.values() for record in matching}
+        used = by_id.values()
         clients = [selector for record in used for selector in record.clients.tree()]
         destinations = [selector for record in used for selector in record.destination.tree()]
-        for settings in [record.settings for record in used] + [part.settings for part in clients + destinations]:
+        record_settings = [record.settings for record in used]
+        region_settings = [selector.settings for selector in clients + destinations]
+        for settings in (*record_settings, *region_settings):
             if settings is not None:
                 settings.use()
         caveats = [caveat for selector in clients for caveat in selector.caveats]
@@ -106,7 +109,7 @@ class Topology:
         return [record for record in records if record.destination.selects(traits)]
 
     def _unknown_destinations(self) -> list[Caveat]:
-        """Caveats for the records of which it is unknown whether they concern a pool or member."""
+        """Caveats for the records whose destination cannot be matched with pools and members."""
         caveats = []
         for record in self._records:
             for selector in record.destination.tree():
@@ -118,10 +121,10 @@ class Topology:
         return list(dict.fromkeys(caveats))
 
     def _read(self, entry: Entry, *, longest_match: bool) -> Record:
-        sides, separator, server = entry.name.partition(" server: ")
-        if not separator or not sides.startswith("ldns: "):
+        client_side, separator, server = entry.name.partition(" server: ")
+        if not separator or not client_side.startswith("ldns: "):
             raise Unusable("it does not have the form `ldns: … server: …`")
-        ldns = sides.removeprefix("ldns: ")
+        ldns = client_side.removeprefix("ldns: ")
         clients = self.selectors.read(ldns)
         destination = self.selectors.read(server)
         score = entry.settings.number("score", 1)
@@ -146,7 +149,8 @@ class Scores:
 
     def list_ties(self, scores: Collection[float]) -> None:
         """Adds a caveat if only the discount of a wildcard separates two of these competing scores."""
-        if any(score + WILDCARD_DISCOUNT in scores for score in scores if score % 1):
+        discounted = [score for score in scores if score % 1]  # all other scores are whole numbers
+        if any(score + WILDCARD_DISCOUNT in scores for score in discounted):
             self.caveats.append(TIE)
 
     def by_line(self, choose: Callable[[Traits], T]) -> dict[str, T]:
@@ -167,19 +171,19 @@ class Scores:
         return self._by_custom_line(choose, places) | chosen
 
     def _by_custom_line(self, choose: Callable[[Traits], T], places: set[Traits]) -> dict[str, T]:
-        """A custom line precedes all others, so its clients get one answer wherever they are."""
+        """What the clients on each custom line get. It precedes all other lines, so their place does not matter."""
         chosen = {}
         nowhere: Traits = frozenset({DEFAULT})
         for subnets in self._topology.subnet_classes(self._clients):
-            answers = {
-                place: choose(place | subnets.traits) for place in {nowhere, *(places if subnets.is_public else ())}
-            }
+            possible_places = {nowhere, *places} if subnets.is_public else {nowhere}
+            answers = {place: choose(place | subnets.traits) for place in possible_places}
             if not subnets.is_within_others and all(answer == choose(place) for place, answer in answers.items()):
                 continue
             if len(set(answers.values())) > 1:
                 text = f"clients in {subnets.label} are steered by their subnet alone, on BIG-IP also by their place"
                 self.caveats.append(Caveat(text, "divide the custom line by place"))
-            subnets.line = subnets.line or self._topology.conversion.line(subnets.label, map(str, subnets.networks))
+            if not subnets.line:
+                subnets.line = self._topology.conversion.line(subnets.label, map(str, subnets.networks))
             chosen[subnets.line] = answers[nowhere]
         return chosen
 
@@ -195,8 +199,8 @@ def _divide(selectors: Sequence[Selector]) -> list[SubnetClass]:
     lengths = {network.prefixlen for network in known}
     classes: dict[tuple[Selector, ...], dict[IPNetwork, Traits]] = defaultdict(dict)
     for network in sorted(known, key=lambda network: (network.version, network)):
-        shorter = (length for length in lengths if length <= network.prefixlen)
-        traits: Traits = frozenset(known.intersection(network.supernet(new_prefix=length) for length in shorter))
+        supernets = (network.supernet(new_prefix=length) for length in lengths if length <= network.prefixlen)
+        traits: Traits = frozenset(known.intersection(supernets))
         containing = tuple(selector for selector in selectors if not selector.traits.isdisjoint(traits))
         classes[containing][network] = traits
     return [_subnet_class(containing, traits_by_network) for containing, traits_by_network in classes.items()]
@@ -224,6 +228,8 @@ def _is_wildcard(side: str) -> bool:
 
 
 def _width(side: str) -> tuple[int, int]:
+    """A sort key that puts narrower sides first: by their kind, and subnets by their prefix length."""
     kind, _, value = side.removeprefix("not ").partition(" ")
     length = value.partition("/")[2] or "128"
-    return LONGEST_MATCH_ORDER.index(kind), -int(length) if kind == "subnet" and length.isdecimal() else 0
+    prefix_length = int(length) if kind == "subnet" and length.isdecimal() else 0
+    return LONGEST_MATCH_ORDER.index(kind), -prefix_length

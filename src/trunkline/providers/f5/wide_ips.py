@@ -48,10 +48,10 @@ class WideIpReader:
     notes: list[str] = field(default_factory=list)
 
     def add(self) -> None:
-        """Raises ValueError if the name has to be left out."""
+        """Adds the answers, differences and notes. Raises ValueError if the name has to be left out."""
         conversion = self.servers.objects.conversion
         settings = self.entry.settings
-        settings.named_children("aliases")
+        settings.named_children("aliases")  # marks them as read; each alias has a reader of its own
         if _PATTERN.search(self.name.removeprefix("*.")):
             raise Unusable("DNS has wildcards only for a whole first label", "add each name that it stands for")
         if not is_enabled(settings):
@@ -76,7 +76,7 @@ class WideIpReader:
             conversion.note(self.name, note)
 
     def _add_addresses(self) -> bool:
-        """Returns whether there are answers. A wide IP of version 11 has no type, and answers A and AAAA."""
+        """Adds the answers, and returns whether there are any. A wide IP of version 11 answers both A and AAAA."""
         record_types = [self.entry.type.upper()] if self.entry.type else list(POOL_TYPE_OF)
         results = [self._add_steering(record_type) for record_type in record_types]
         return any(results)
@@ -101,11 +101,11 @@ class WideIpReader:
         """Lists what differs in the choice of servers. With a single address, clients cannot notice that."""
         conversion = self.servers.objects.conversion
         health_caveats = [caveat for pool in wide_ip.all_pools for caveat in pool.health_caveats]
-        if not _has_one_address(steering):
-            self.caveats += [*wide_ip.choice_caveats, *health_caveats]
-        else:
+        if _has_one_address(steering):
             for caveat in health_caveats:
                 conversion.note("names with one address", caveat.difference)
+        else:
+            self.caveats += [*wide_ip.choice_caveats, *health_caveats]
         prefers_subnet = is_on(self.entry.settings, "topology-prefer-edns0-client-subnet")
         if steering.is_by_line and not (prefers_subnet or self.servers.global_settings.prefer_client_subnet):
             text = "BIG-IP locates the resolver; trunkline locates the client if the resolver sends a client subnet"
@@ -140,7 +140,9 @@ class WideIpReader:
         if not reference:
             return None
         type, name = _type_and_name(reference)
-        return (type.lower(), name) if name and type.lower() in RECORD_TYPES else (self.entry.type, reference)
+        if name and type.lower() in RECORD_TYPES:
+            return type.lower(), name
+        return self.entry.type, reference
 
     def _find_pool(self, type: str, name: str) -> Entry | None:
         """The pool, unless it is missing or disabled."""
@@ -191,10 +193,11 @@ class WideIpReader:
     def _add_records(self) -> bool:
         """Adds the enabled members of all MX or SRV pools as plain records. Returns whether there are any."""
         references = [(type, name) for type, name, _ in self._pool_references()]
-        last_resort = self._last_resort()
+        if last_resort := self._last_resort():
+            references.append(last_resort)
         data = []
         ttls = []
-        for type, name in [*references, last_resort] if last_resort else references:
+        for type, name in references:
             entry = self._find_pool(type, name)
             if entry is None or type != self.entry.type:
                 continue
@@ -202,7 +205,8 @@ class WideIpReader:
             for target, member in in_order(entry.settings.named_children("members")):
                 numbers = [str(member.number(key, default)) for key, default in RECORD_FIELDS[type].items()]
                 if is_enabled(member):
-                    data.append(" ".join([*numbers, normalize_name(without_folder(target))]))
+                    host = normalize_name(without_folder(target))
+                    data.append(" ".join([*numbers, host]))
             entry.settings.skip_all()  # the choice among the members is listed as a whole
         self.entry.settings.skip_all()
         if not data:

@@ -96,11 +96,13 @@ class _ZoneReader:
         add_aliases(self._aliases, self._records, self._conversion)
 
     def _index(self, name: str, records: Any) -> None:
-        for data in records if isinstance(records, list) else [records]:
+        record_list = records if isinstance(records, list) else [records]
+        for data in record_list:
             with self._conversion.reading(name, "a record"):
                 record = self._conversion.settings(data, "the record")
                 type = record.text("type")
-                type = type if "/" in type else type.upper().replace("ANAME", "ALIAS")
+                if "/" not in type:  # a provider's own type, such as Route53Provider/ALIAS, keeps its case
+                    type = type.upper().replace("ANAME", "ALIAS")
                 record.label = f"the {type} record"
                 if earlier := self._records.get((name, type)):
                     earlier.skip_all()
@@ -141,7 +143,8 @@ class _ZoneReader:
         if targets and not receivers:
             conversion.note(name, f"the {type} record is for none of the zone's targets: left out")
             return False
-        if (included or excluded) and (not targets or len(receivers) < len(targets)):
+        reaches_all_targets = bool(targets) and len(receivers) == len(targets)
+        if (included or excluded) and not reaches_all_targets:
             limit = f"only for {', '.join(included)}" if included else f"not for {', '.join(excluded)}"
             conversion.differs(name, f"the {type} record is {limit}", "delete it if your provider does not have it")
         return True

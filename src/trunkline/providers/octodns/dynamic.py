@@ -61,7 +61,7 @@ class Subnets:
 
 @dataclass(frozen=True)
 class Loss:
-    """A setting that cannot be converted, what clients get instead, and what to do. Minor: almost no clients."""
+    """A setting that cannot be converted, its effect, and what to do. It `is_minor` if almost no client is affected."""
 
     setting: str
     effect: str
@@ -96,7 +96,9 @@ def convert(name: str, data: Data) -> DynamicRecord:
     for pool_name, pool in dynamic["pools"].items():
         record.pools[pool_name] = Pool(tuple(map(_member, pool["values"])), policy)
     first_pools = _first_pools(dynamic["rules"], record)
-    for line, pool_name in ((settings.get("trunkline") or {}).get("lines") or {}).items():
+    trunkline_settings = settings.get("trunkline") or {}
+    pool_by_line = trunkline_settings.get("lines") or {}
+    for line, pool_name in pool_by_line.items():
         if not _LINE_CODE.fullmatch(str(line)):
             raise ValueError(f"{line!r} under trunkline: lines is not the code of a line, such as telecom")
         if pool_name not in dynamic["pools"]:
@@ -143,7 +145,8 @@ def _first_pools(rules: Sequence[Data], record: DynamicRecord) -> dict[str | Sub
         for network in networks:
             earlier_networks.setdefault(network.prefixlen, set()).add(network)
         if reachable := {str(network) for network in networks if network not in hidden}:
-            first_pools[Subnets(tuple(sorted(reachable)))] = rule["pool"]
+            subnets = Subnets(tuple(sorted(reachable)))
+            first_pools[subnets] = rule["pool"]
         geos = rule.get("geos") or ()
         for geo in geos:
             if geo.startswith(tuple(earlier_geos)):
@@ -181,7 +184,10 @@ def _lines_of(geo: str, losses: list[Loss], subdivisions: list[str]) -> tuple[st
         return ()
     if not country:
         return CONTINENT_LINES[continent]
-    return ("internal",) if country == "CN" else (f"{CONTINENT_LINES[continent][0]}_{country.lower()}",)
+    if country == "CN":
+        return ("internal",)
+    continent_line = CONTINENT_LINES[continent][0]
+    return (f"{continent_line}_{country.lower()}",)
 
 
 def _chain(first_pool: str, pools: Data) -> tuple[str, ...]:

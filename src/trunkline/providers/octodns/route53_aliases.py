@@ -37,7 +37,8 @@ def read_aliases(name: str, zone: str, record: Settings) -> dict[Key, Alias]:
         written = host_name(value.text("name", ""))
         is_absolute = bool(value.text("hosted-zone-id", "")) or written.endswith(".")
         target = normalize_name(written) if is_absolute else full_name(written, zone)
-        aliases[name, value.text("type")] = Alias(target, f".{target}".endswith(f".{zone}"), record)
+        is_in_zone = f".{target}".endswith(f".{zone}")
+        aliases[name, value.text("type")] = Alias(target, is_in_zone, record)
     if not aliases:
         raise Unusable("it has no value")
     return aliases
@@ -73,7 +74,8 @@ def _add(name: str, type: str, alias: Alias, records: Mapping[Key, Settings], co
     if not alias.is_in_zone:
         if type not in ("A", "AAAA"):
             raise Unusable(f"only addresses can be taken from {target}", f"add the {type} records of that name")
-        conversion.steer(name, type, SERVICE_TTL, Steering([Group((Server(target).flattened(type),))]))
+        server = Server(target).flattened(type)
+        conversion.steer(name, type, SERVICE_TTL, Steering([Group((server,))]))
         return
     if (target, type) in conversion.steered:
         conversion.steer(name, type, *conversion.steered[target, type])

@@ -85,9 +85,8 @@ def _rule(rule: Settings) -> dict[str, Any]:
 
 
 def _healthcheck(healthcheck: Settings) -> dict[str, Any]:
-    """Only the settings that are written: a host that is null means something else than a missing one."""
-    readers = {"host": healthcheck.text, "path": healthcheck.text, "protocol": healthcheck.text}
-    data: dict[str, Any] = {key: read(key, None) for key, read in readers.items()}
+    """The settings of a health check that are written. A host that is null is kept: it differs from a missing one."""
+    data: dict[str, Any] = {key: healthcheck.text(key, None) for key in ("host", "path", "protocol")}
     data["port"] = healthcheck.number("port", None)
     has_host = "host" in healthcheck.keys()  # noqa: SIM118
     return {key: value for key, value in data.items() if value is not None or (key == "host" and has_host)}
@@ -99,7 +98,8 @@ def _checks(name: str, record: Settings, meaning: DynamicRecord, conversion: Con
     monitor = meaning.monitor
     if monitor is None:
         return ()
-    label = f"{monitor['protocol']} {monitor.get('host') or monitor.get('port', '')}".strip()
+    host_or_port = monitor.get("host") or monitor.get("port", "")
+    label = f"{monitor['protocol']} {host_or_port}".strip()
     try:
         return (conversion.check({"name": label, **monitor, **timing}),)
     except ValueError as error:
@@ -118,7 +118,8 @@ def _groups(
             if member.status == "down":
                 conversion.note(name, f"{member.endpoint} has `status: down`: left out")
             else:
-                servers.append(Server(member.endpoint, member.weight, checks if member.status == "obey" else ()))
+                member_checks = checks if member.status == "obey" else ()
+                servers.append(Server(member.endpoint, member.weight, member_checks))
         if servers:
             yield Group(tuple(servers), policy=pool.policy)
         if any(member.status == "up" for member in pool.members) and not conversion.default_check:

@@ -57,7 +57,7 @@ def _ascii_label(label: str) -> str:
 
 
 def _quoted(value: str) -> str:
-    """A text as one quoted string; trunkline splits a long one. octoDNS drops the quotes of text that is in strings."""
+    """A text as one quoted string; trunkline splits a long one. As in octoDNS, strings in quotes are joined first."""
     if value.startswith('"'):
         value = value[1:-1]
     value = value.replace('" "', "").replace("\\;", ";")

@@ -46,7 +46,7 @@ class OctodnsYaml:
 
 
 def read_octodns_yaml(file: ExportFile) -> OctodnsYaml:
-    """Raises DocumentError for invalid YAML, an exceeded limit, or a file that cannot be included."""
+    """Reads a file. Raises DocumentError for invalid YAML, an exceeded limit, or a file that cannot be included."""
     result = OctodnsYaml()
     result.data = _OctodnsBuilder(file, result, Path(file.name).parent, has_names=True).build()
     return result
@@ -66,8 +66,11 @@ def _value_in_yaml_1_1(written: str) -> Any:
 
 
 class _OctodnsBuilder(YamlBuilder):
-    """If the file `has_names`, its outermost keys are the names of records. Included files must be below `folder` or
-    the current folder, so that a zone that others have written cannot publish a private file."""
+    """Builds the data of one file. If it `has_names`, its outermost keys are the names of records.
+
+    Included files must be below `folder` or the current folder, so that a zone that others have written cannot publish
+    a private file.
+    """
 
     def __init__(self, file: ExportFile, result: OctodnsYaml, folder: Path, *, has_names: bool, level: int = 0) -> None:
         super().__init__(file.name, file.text)
@@ -81,7 +84,9 @@ class _OctodnsBuilder(YamlBuilder):
         if type(event) is not ScalarEvent:
             return super()._value(event, depth, field)
         if event.tag == INCLUDE_TAG:
-            is_outermost = depth == 1 or (self._merges_names and field in ("", MERGE_KEY) and depth <= 3)
+            # The outermost `<<` merges one file (at depth 2), or a list of files (at depth 3).
+            is_merged_at_top = self._merges_names and field in ("", MERGE_KEY) and depth <= 3
+            is_outermost = depth == 1 or is_merged_at_top
             value = self._include(event, has_names=self._has_names and is_outermost)
         else:
             value = super()._value(event, depth, field)
@@ -92,7 +97,7 @@ class _OctodnsBuilder(YamlBuilder):
         return value
 
     def _mapping(self, start: Any, depth: int) -> dict[str, Any]:
-        """Of equal keys the last counts, also if `<<` brings it in."""
+        """Reads a mapping. Of equal keys the last counts, even if `<<` brings it in."""
         values: dict[str, Any] = {}
         written_keys = set()
         event = self._next_event()

@@ -25,7 +25,10 @@ DUMP = "let octodns-dump write the zone from the provider, and import that file"
 
 @dataclass(frozen=True, slots=True)
 class ZoneOptions:
-    """How octoDNS reads the files of a zone, and the providers that it writes them to. The defaults are assumed."""
+    """How octoDNS reads the files of a zone, and the providers that it writes them to.
+
+    `is_assumed` means that these are the defaults, because no configuration was read.
+    """
 
     is_assumed: bool = True
     default_ttl: int = DEFAULT_TTL
@@ -35,7 +38,9 @@ class ZoneOptions:
 
 def is_configuration(data: Any) -> bool:
     """Whether a file is the configuration of octoDNS. A zone could have these names too, but its records have types."""
-    sections = [data.get(key) for key in ("providers", "zones")] if isinstance(data, dict) else [None]
+    if not isinstance(data, dict):
+        return False
+    sections = [data.get("providers"), data.get("zones")]
     return all(isinstance(section, dict) and "type" not in section for section in sections)
 
 
@@ -53,7 +58,8 @@ def files_by_zone(
     by_zone: dict[str, list[ExportFile]] = {}
     for file, path in zip(files, paths, strict=True):
         folder = path.parent.name
-        if only_zone and (len(files) == 1 or folder.startswith(f"{only_zone}.") or "." not in path.stem):
+        fits_only_zone = len(files) == 1 or folder.startswith(f"{only_zone}.") or "." not in path.stem
+        if only_zone and fits_only_zone:
             zone = only_zone
         else:
             written = zone_of_folder.get(path.parent) or _zone_in_folder_name(folder, extensions) or path.stem
@@ -63,7 +69,7 @@ def files_by_zone(
 
 
 def _zone_in_folder_name(folder: str, extensions: Sequence[str]) -> str:
-    """Empty if the folder is not named like that of a split zone."""
+    """The zone in the name of a split zone's folder; empty for other folders."""
     for extension in extensions:
         if folder.endswith(extension) and "." in folder.removesuffix(extension):
             return folder.removesuffix(extension)
@@ -115,12 +121,19 @@ class Configuration:
             if shared_file and not any(Path(file.name).name == shared_file for file in files):
                 remedy = "import one zone at a time, with that file and --zone"
                 conversion.differs(zone, f"the records in {shared_file} are missing", remedy)
-            options.add((source.number("default_ttl", DEFAULT_TTL), source.flag("escaped_semicolons", True)))
+            default_ttl = source.number("default_ttl", DEFAULT_TTL)
+            escaped_semicolons = source.flag("escaped_semicolons", True)
+            options.add((default_ttl, escaped_semicolons))
         if len(options) > 1:
             difference = "its sources differ in default_ttl or escaped_semicolons, but are read alike"
             conversion.differs(zone, difference, DUMP)
         default_ttl, escaped_semicolons = min(options, default=(DEFAULT_TTL, True))
-        return ZoneOptions(False, default_ttl, escaped_semicolons, entry.texts("targets"))
+        return ZoneOptions(
+            is_assumed=False,
+            default_ttl=default_ttl,
+            escaped_semicolons=escaped_semicolons,
+            targets=entry.texts("targets"),
+        )
 
     @cached_property
     def _entries(self) -> dict[str, Settings]:
@@ -132,7 +145,8 @@ class Configuration:
         """The entry of a zone: its own, that of the zone whose alias it is, or the first whose pattern matches."""
         if zone in self._entries:
             entry = self._entries[zone]
-            return self._entries.get(_without_dot(entry.text("alias", zone)), entry)
+            source_zone = _without_dot(entry.text("alias", zone))
+            return self._entries.get(source_zone, entry)
         for key, entry in self._entries.items():
             if key.startswith("*") and _matches(f"{zone}.", entry):
                 return entry

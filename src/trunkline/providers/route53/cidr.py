@@ -28,7 +28,7 @@ class Location:
 
 @dataclass(slots=True)
 class _Collection:
-    """`id` is empty unless the operator has added it: the response of list-cidr-blocks does not have it."""
+    """A CIDR collection. `id` is empty unless the operator has added it, because list-cidr-blocks omits it."""
 
     id: str
     networks: dict[str, set[IPNetwork]] = field(default_factory=lambda: defaultdict(set))
@@ -52,12 +52,17 @@ class Collections:
         self._locations = [(collection.id, collection.locations()) for collection in _collections(pages, conversion)]
         self._ids_by_location: dict[str, set[str]] = defaultdict(set)
         exported_ids = {collection_id for collection_id, _ in self._locations}
-        for routing in (entry.peek("CidrRoutingConfig") for page in record_pages for entry in page.entries):
-            if isinstance(routing, Mapping) and str(routing.get("CollectionId")) not in exported_ids:
-                self._ids_by_location[str(routing.get("LocationName"))].add(str(routing.get("CollectionId")))
+        routings = [entry.peek("CidrRoutingConfig") for page in record_pages for entry in page.entries]
+        for routing in routings:
+            if not isinstance(routing, Mapping):
+                continue
+            collection_id = str(routing.get("CollectionId"))
+            location_name = str(routing.get("LocationName"))
+            if collection_id not in exported_ids:
+                self._ids_by_location[location_name].add(collection_id)
 
     def location(self, collection_id: str, name: str) -> Location:
-        """Raises Unusable if the export does not have the location, or does not say which one is meant."""
+        """Finds a location. Raises Unusable if the export does not have it, or does not say which one is meant."""
         by_id = [locations for exported_id, locations in self._locations if exported_id == collection_id]
         without_id = [locations for exported_id, locations in self._locations if not exported_id]
         candidates = {locations[name] for locations in by_id or without_id if name in locations}
@@ -82,7 +87,7 @@ def networks_by_locations(locations: Iterable[Location]) -> dict[tuple[Location,
 
 
 def _collections(pages: Sequence[Page], conversion: Conversion) -> list[_Collection]:
-    """Pages do not say to which list they belong, so those of several lists cannot be joined."""
+    """The collections in these pages. Pages do not name their list, so those of several lists cannot be joined."""
     is_paged = any(page.is_truncated for page in pages)
     last_pages = [page for page in pages if not page.is_truncated]
     if is_paged and len(last_pages) > 1:
@@ -92,10 +97,12 @@ def _collections(pages: Sequence[Page], conversion: Conversion) -> list[_Collect
         difference = "networks may be missing, because the pages of CIDR blocks do not show whether one is missing"
         conversion.differs(pages[0].file.name, difference, f"get all pages at once: {EXPORT_BLOCKS}")
     collections = []
-    for pages_of_list in [pages] if is_paged else [[page] for page in pages]:
+    lists = [pages] if is_paged else [[page] for page in pages]
+    for pages_of_list in lists:
         ids = [page.response.text("CollectionId", "") for page in pages_of_list]
-        collection = _Collection(max(ids))
-        for entry in (entry for page in pages_of_list for entry in page.entries):
+        collection = _Collection(max(ids))  # one page with an id is enough
+        entries = [entry for page in pages_of_list for entry in page.entries]
+        for entry in entries:
             with conversion.reading_object(entry.label):
                 network = ip_network(entry.text("CidrBlock"), strict=False)
                 collection.networks[entry.text("LocationName")].add(network)

@@ -50,7 +50,8 @@ def both(inner: Condition, outer: Condition) -> Condition:
     if UP in (inner, outer):
         return outer if inner == UP else inner
     caveats = _distinct_caveats((inner, outer))
-    if not inner.checks or not outer.checks or replace(inner, caveats=()) == replace(outer, caveats=()):
+    are_alike = replace(inner, caveats=()) == replace(outer, caveats=())
+    if not inner.checks or not outer.checks or are_alike:
         return replace(inner if inner.checks else outer, caveats=caveats)
     if inner.needs_all and outer.needs_all:
         return Condition(tuple(dict.fromkeys(inner.checks + outer.checks)), caveats=caveats)
@@ -68,15 +69,16 @@ def at_least(count: int, conditions: Sequence[Condition], label: str) -> Conditi
         return DOWN
     caveats = _distinct_caveats(varying)
     checked = [condition for condition in varying if condition.checks]
-    count -= len(varying) - len(checked)
+    count -= len(varying) - len(checked)  # conditions without checks always hold after the import
     if count <= 0:
         return Condition(caveats=caveats)
     checks = tuple(dict.fromkeys(check for condition in checked for check in condition.checks))
     needed = len(checks) if count == len(checked) else min(count, len(checks))
     judgement = _closest_judgement(needed, len(checks))
     counts_once_each = len(checks) == len(checked) or count in (1, len(checked))
-    if not counts_once_each or checks_needed(judgement, len(checks)) != needed:
-        converted = f"{checks_needed(judgement, len(checks))} of {len(checks)} ({judgement})"
+    needed_after_import = checks_needed(judgement, len(checks))
+    if not counts_once_each or needed_after_import != needed:
+        converted = f"{needed_after_import} of {len(checks)} ({judgement})"
         difference = f"{label} needs {count} of {len(checked)} checks, but {converted} after the import"
         caveats += (Caveat(difference, _SET_BY_HAND),)
     return Condition(checks, judgement, caveats)

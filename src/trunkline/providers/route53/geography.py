@@ -11,7 +11,7 @@ from trunkline.lines.catalogue import read_rows
 from trunkline.providers.places import CONTINENTS, continent_lines, line_of_country
 
 OTHER_CONTINENTS = {"CY": "EU", "TR": "EU", "TL": "OC"}
-"""The countries that Route 53 counts to another continent than trunkline does."""
+"""The countries that are in Asia for trunkline, each with the continent that Route 53 puts it in."""
 
 
 class Point(NamedTuple):
@@ -58,7 +58,9 @@ class Site(NamedTuple):
         if centre is None or self.point is None:
             return inf
         angle = _angle(centre, self.point)
-        return angle * (1 - self.bias / 100) if self.bias >= 0 else angle / (1 + self.bias / 100)
+        if self.bias >= 0:
+            return angle * (1 - self.bias / 100)
+        return angle / (1 + self.bias / 100)
 
 
 CENTRES = {
@@ -117,7 +119,8 @@ REGIONS = {
 
 def site_of(region: str) -> Site:
     """The site of an AWS region, or of a local zone such as us-east-1-bue-1, which counts as its region."""
-    return REGIONS.get(region) or REGIONS.get("-".join(region.split("-")[:3]), Site())
+    parent_region = "-".join(region.split("-")[:3])
+    return REGIONS.get(region) or REGIONS.get(parent_region, Site())
 
 
 def area_of(lines: Collection[str]) -> Area:
@@ -125,7 +128,8 @@ def area_of(lines: Collection[str]) -> Area:
     countries = [_countries_by_line()[line] for line in lines if line in _countries_by_line()]
     continents = [code for code, own_lines in CONTINENTS.items() if any(line in lines for line in own_lines)]
     country = countries[0] if countries else ""
-    return Area(country, OTHER_CONTINENTS.get(country) or (continents[0] if continents else ""))
+    continent = continents[0] if continents else ""
+    return Area(country, OTHER_CONTINENTS.get(country, continent))
 
 
 @cache
@@ -139,4 +143,5 @@ def _angle(start: Point, end: Point) -> float:
     start_latitude = radians(start.latitude)
     end_latitude = radians(end.latitude)
     across = cos(start_latitude) * cos(end_latitude) * cos(radians(end.longitude - start.longitude))
-    return acos(max(-1, min(1, sin(start_latitude) * sin(end_latitude) + across)))
+    cosine = sin(start_latitude) * sin(end_latitude) + across
+    return acos(max(-1, min(1, cosine)))  # rounding can put it just outside of this range

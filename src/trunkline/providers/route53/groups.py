@@ -49,8 +49,10 @@ def steering_of(name: str, type: str, outcomes: Mapping[str, Outcome], conversio
 
 
 def _chains(outcomes: Mapping[str, Outcome]) -> dict[str, Chain]:
-    """The chain of each line, without what trunkline does by itself: after a client's own line it tries the line
-    default, and then answers as if everything were up."""
+    """The chain of each line, without the steps that trunkline takes by itself.
+
+    After a client's own line, trunkline tries the line default, and then answers as if everything were up.
+    """
     if len({outcome.rule for outcome in outcomes.values()}) == 1:
         return {DEFAULT: _without_last_resort(chain_of(outcomes[DEFAULT].rule))}
     full_chains = {line: chain_of(first(outcome)) for line, outcome in outcomes.items()}
@@ -96,7 +98,8 @@ def _groups(chain: Chain, type: str) -> Iterator[Group]:
 def _group(rule: Rule, type: str) -> Group:
     """One pool for a rule, or the closest if none fits."""
     if isinstance(rule, Draw):
-        return _weighted_group([(share, answer) for step, share, answer in _steps(rule, 0, Fraction(1))], type)
+        answers = [(share, answer) for _, share, answer in _steps(rule, 0, Fraction(1))]
+        return _weighted_group(answers, type)
     servers = [server for answer in answers_in(rule) for server in _servers(answer, type)]
     if not isinstance(rule, First):
         return Group(tuple(servers))
@@ -109,7 +112,7 @@ def _group(rule: Rule, type: str) -> Group:
 
 
 def _steps(rule: Rule, step: int, share: Fraction) -> Iterator[tuple[int, Fraction, Answer]]:
-    """Each answer in a rule, after the number of failovers that lead to it and its share of the queries."""
+    """For each answer in a rule: the number of failovers that lead to it, its share of the queries, and the answer."""
     match rule:
         case Answer():
             yield step, share, rule

@@ -20,7 +20,7 @@ FAILURE_RATE = 82
 """An endpoint is healthy while more than 18 % of Route 53's checkers reach it."""
 
 INSIDE_AWS = {"CLOUDWATCH_METRIC": "a CloudWatch alarm", "RECOVERY_CONTROL": "a routing control"}
-"""What the types of checks follow that have no endpoint."""
+"""The types of checks without an endpoint, each with what it follows."""
 
 _CHECK_IT = "give its addresses a monitor, or switch them with `trunkline override`"
 
@@ -33,7 +33,8 @@ class HealthChecks:
         self._entries: dict[str, Settings] = {}
         self._used: set[str] = set()
         self._truncated_page = next((page for page in pages if page.is_truncated), None)
-        for entry in (entry for page in pages for entry in page.entries):
+        entries = [entry for page in pages for entry in page.entries]
+        for entry in entries:
             with conversion.reading_object(entry.label):
                 check_id = entry.text("Id")
                 entry.label = f"health check {check_id}"
@@ -60,7 +61,7 @@ class HealthChecks:
         """Notes the checks that no record set uses. Route 53 lists all checks of the account."""
         unused = [check_id for check_id in self._entries if check_id not in self._used]
         for check_id in unused:
-            self.condition(check_id, "")
+            self.condition(check_id, "")  # reads it, so that only its unknown settings are listed
         if unused:
             self._conversion.note("health checks", f"left out, because no record set uses them: {len(unused):,}")
 
@@ -109,7 +110,7 @@ class HealthChecks:
         return Condition((self._check(config, type, "", domain_name),), caveats=(caveat,))
 
     def _check(self, config: Settings, type: str, endpoint: str, host: str, **fields: str) -> Check:
-        """The check of an endpoint, or else of the server itself. Without a `host`, that is the Host header."""
+        """The check of an endpoint, or else of the server itself. If `host` is empty, the Host header is the target."""
         protocol = PROTOCOLS[type]
         threshold = config.number("FailureThreshold", 3)
         port = config.number("Port", None)
@@ -118,7 +119,8 @@ class HealthChecks:
             monitor["port"] = port
         if protocol != "tcp":
             monitor |= _http_fields(config, type, host)
-        label_parts = (protocol, monitor.get("host"), port, monitor.get("path", "").partition("?")[0].strip("/"))
+        path, _, _query = monitor.get("path", "").partition("?")
+        label_parts = (protocol, monitor.get("host"), port, path.strip("/"))
         monitor["name"] = " ".join(str(part) for part in label_parts if part)
         monitor["interval"] = config.number("RequestInterval", 30)
         monitor["timeout"] = TIMEOUTS[type]

@@ -97,7 +97,9 @@ def _pages_of(file: ExportFile, conversion: Conversion) -> Iterator[Page]:
         raise refused(file, "not JSON", f"export it with {EXPORT_RECORDS}")
     objects = [data for _, data in responses([file])]
     for is_response, run in groupby(objects, key=lambda data: any(key in data for key in _RESPONSE_KEYS)):
-        for data in run if is_response else [_as_response(file, list(run))]:
+        adjacent = list(run)
+        whole_responses = adjacent if is_response else [_as_response(file, adjacent)]
+        for data in whole_responses:
             yield from _pages_in(file, conversion.settings(data, file.name), conversion)
 
 
@@ -141,27 +143,31 @@ def _created_record_sets(batch: Settings, conversion: Conversion) -> list[Settin
 def _require_record_pages(pages: Sequence[Page], conversion: Conversion) -> None:
     """Refuses the record sets if a page is missing.
 
-    The API names the first record set of the next page. The tokens of the command line only count record sets, so
-    they show every gap but one before a page whose beginning they do not give, such as the last.
+    The API names the first record set of the next page. The tokens of the command line only count record sets. They
+    do not show a gap before a page whose beginning is unknown, such as the last page.
     """
     record_ids = {_id_of(entry) for page in pages for entry in page.entries}
-    zones = [record_id[0] for record_id in record_ids if record_id[1] == "SOA"]
+    zones = [name for name, type, _ in record_ids if type == "SOA"]
     ends = [(page, _end_of(page)) for page in pages if page.is_truncated]
     positions = {end for _, end in ends}
     for page, end in ends:
-        if end and end.start and end.start not in record_ids:
+        if end is None:
+            continue
+        if end.start and end.start not in record_ids:
             raise page.missing(f"the page that begins with {' '.join(end.start).strip()}")
-        earlier_count = end.offset - len(page.entries) if end else 0
-        if end and earlier_count > 0 and Position(end.start, earlier_count) not in positions:
+        earlier_count = end.offset - len(page.entries)
+        if earlier_count > 0 and Position(end.start, earlier_count) not in positions:
             raise page.missing("the page before this one")
     for page in pages:
         is_paged = bool(ends) or "IsTruncated" in page.response
         name, _, _ = _id_of(page.entries[0]) if page.entries else ("", "", "")
-        if is_paged and name and not any(f".{name}".endswith(f".{zone}") for zone in zones):
+        has_soa = any(f".{name}".endswith(f".{zone}") for zone in zones)
+        if is_paged and name and not has_soa:
             raise page.missing("the first page, which has the SOA record,")
     last_pages = [page for page in pages if not page.is_truncated]
     if ends and len(last_pages) < len(zones):
-        raise ends[-1][0].missing("the last page of a zone")
+        truncated_page, _ = ends[-1]
+        raise truncated_page.missing("the last page of a zone")
     uncertain_pages = [page for page, end in ends if end is None or end.offset]
     if uncertain_pages:
         difference = "names may be missing, because the tokens of --max-items do not show every missing page"

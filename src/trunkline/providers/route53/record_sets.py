@@ -111,8 +111,9 @@ class RecordSets:
         self._add_zones(keyed_pages)
         for _, keyed_entries in keyed_pages:
             apexes = [name for (name, type), _ in keyed_entries if type == "SOA"]
+            zone_of_page = apexes[0] if len(apexes) == 1 else ""
             for key, entry in keyed_entries:
-                self._add(key, entry, apexes[0] if len(apexes) == 1 else "")
+                self._add(key, entry, zone_of_page)
 
     @property
     def keys(self) -> list[Key]:
@@ -135,7 +136,7 @@ class RecordSets:
                 yield key, entry
 
     def _add_zones(self, keyed_pages: Sequence[tuple[Page, list[tuple[Key, Settings]]]]) -> None:
-        """A zone has an SOA record. In an export without any, the topmost NS records may be those of the zone."""
+        """Adds a zone for each SOA record. Without any and without --zone, the topmost NS records mark the zone."""
         soa_records: dict[str, object] = {}
         for page, keyed_entries in keyed_pages:
             for (name, type), entry in keyed_entries:
@@ -143,25 +144,32 @@ class RecordSets:
                 if type == "SOA" and soa_records.setdefault(name, soa) != soa:
                     cause = f"the export has two hosted zones named {name}, such as a public and a private one"
                     raise refused(page.file, cause, "import one of them")
-        names = {key[0] for _, keyed_entries in keyed_pages for key, _ in keyed_entries}
-        delegated = {key[0] for _, keyed_entries in keyed_pages for key, _ in keyed_entries if key[1] == "NS"}
+        keys = [key for _, keyed_entries in keyed_pages for key, _ in keyed_entries]
+        names = {name for name, _ in keys}
+        delegated = {name for name, type in keys if type == "NS"}
         tops = {top for top in delegated if all(top in with_parents(name) for name in names)}
-        self._conversion.zones |= soa_records.keys() or (set() if self._conversion.zones else tops)
+        if soa_records:
+            self._conversion.zones.update(soa_records)
+        elif not self._conversion.zones:
+            self._conversion.zones.update(tops)
         if not soa_records:
             text = "has no SOA record, so it may be only a part of a zone: the names that it lacks are not imported"
-            self._conversion.note(keyed_pages[0][0].file.name, text)
+            first_page, _ = keyed_pages[0]
+            self._conversion.note(first_page.file.name, text)
 
     def _add(self, key: Key, entry: Settings, zone_of_page: str) -> None:
         """Indexes a record set. `zone_of_page` is empty if the page does not say which zone it is from."""
         name, type = key
         zone = zone_of(name, self._conversion.zones)
-        if zone_of_page and zone and zone != zone_of_page and zone_of_page in with_parents(name):
+        is_in_child_zone = zone_of_page and zone and zone != zone_of_page and zone_of_page in with_parents(name)
+        if is_in_child_zone:
             entry.skip_all()
             if key != (zone, "NS"):
                 difference = f"left out: the {type} records in {zone_of_page}, because the name is in the zone {zone}"
                 self._conversion.differs(name, difference, "add them if clients need them")
             return
-        earlier = self._entries.setdefault(key, {}).setdefault(str(entry.peek("SetIdentifier")), entry)
+        by_identifier = self._entries.setdefault(key, {})
+        earlier = by_identifier.setdefault(str(entry.peek("SetIdentifier")), entry)
         if earlier is entry:
             return
         entry.skip_all()
@@ -264,7 +272,7 @@ class RecordSets:
 
 
 def _with_values(member: Member, entry: Settings, type: str) -> Member:
-    values = [_decimal(record.text("Value")) for record in entry.children("ResourceRecords")]
+    values = [_with_decimal_escapes(record.text("Value")) for record in entry.children("ResourceRecords")]
     if not values:
         raise Unusable(f"{entry.label} has no values")
     if type in ("A", "AAAA"):
@@ -289,7 +297,8 @@ def _routed(member: Member, entry: Settings, policy: str, collections: Collectio
                 raise Unusable(f"the weight of {entry.label} is negative")
             return replace(member, weight=weight) if weight else replace(member, rank=1)
         case "Failover":
-            return replace(member, rank=int(entry.choice("Failover", ("PRIMARY", "SECONDARY")) == "SECONDARY"))
+            role = entry.choice("Failover", ("PRIMARY", "SECONDARY"))
+            return replace(member, rank=0 if role == "PRIMARY" else 1)
         case "GeoLocation":
             return replace(member, place=_area(entry.child(policy)))
         case "CidrRoutingConfig":
@@ -326,15 +335,16 @@ def _site(location: Settings) -> Site:
         region = location.text("LocalZoneGroup", "") or location.text("AWSRegion")
         return site_of(region)._replace(bias=bias)
     coordinates = location.child("Coordinates")
-    point = Point(float(str(coordinates.value("Latitude"))), float(str(coordinates.value("Longitude"))))
-    return Site("", point, bias)
+    latitude = float(str(coordinates.value("Latitude")))
+    longitude = float(str(coordinates.value("Longitude")))
+    return Site("", Point(latitude, longitude), bias)
 
 
 def _name(text: str) -> str:
     """The normalized form of a name as Route 53 writes it."""
-    return normalize_name(_decimal(text))
+    return normalize_name(_with_decimal_escapes(text))
 
 
-def _decimal(text: str) -> str:
+def _with_decimal_escapes(text: str) -> str:
     """Converts the octal escapes of Route 53 to the decimal escapes of zone files."""
     return _ESCAPE.sub(lambda match: f"\\{int(match[1], 8):03}" if match[1] else match[0], text)

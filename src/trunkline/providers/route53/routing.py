@@ -62,7 +62,7 @@ class Router:
         return outcomes
 
     def _outcome(self, choice: Choice, client: Client) -> Outcome:
-        """Route 53 uses the best rank that has a healthy record set. If none has, all count as healthy."""
+        """What a client gets: the best rank with a healthy record set. If no rank has one, all count as healthy."""
         self._list_differences(choice)
         tiers = [
             [(member.weight, self._member_outcome(member, client)) for member in tier]
@@ -78,8 +78,11 @@ class Router:
         return Outcome(healthy, last_resort)
 
     def _member_outcome(self, member: Member, client: Client) -> Outcome:
-        """An alias is healthy if its own check is and, if it evaluates its target, something in the target is.
-        Whenever it is chosen, the target answers by its own rules."""
+        """What a client gets from one record set.
+
+        An alias is healthy while its own check is. If it evaluates its target, something in the target must be healthy
+        too. Whenever the alias is chosen, the target answers by its own rules.
+        """
         if member.target is None:
             answer = Answer(member.values, UP, member.is_flattened)
             return Outcome(only_if(member.condition, answer), answer)
@@ -121,10 +124,15 @@ class Router:
 
 
 def _rank(member: Member, client: Client) -> float | None:
-    """A lower rank is used first. None if the record set is for other clients."""
+    """The rank of a record set for a client; None if it is for other clients. A lower rank is used first.
+
+    Locations, countries and continents get negative ranks, so that they come before the record set for all others.
+    """
     match member.place:
         case Location() as location:
-            return client.locations.index(location) - len(client.locations) if location in client.locations else None
+            if location not in client.locations:
+                return None
+            return client.locations.index(location) - len(client.locations)
         case Site() as site:
             return site.distance(client.area)
         case Area(country, continent):

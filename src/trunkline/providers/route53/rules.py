@@ -42,7 +42,7 @@ class Draw:
     shares: tuple[Fraction, ...]
 
     def weighted(self) -> Iterator[tuple[Fraction, Rule]]:
-        """Each member after its share."""
+        """Pairs of a share and its member."""
         return zip(self.shares, self.members, strict=True)
 
 
@@ -66,13 +66,16 @@ class Outcome(NamedTuple):
     def rule(self) -> Rule:
         """Both in one rule. The health of a single answer does not matter, because it is its own last resort."""
         is_single = isinstance(self.healthy, Answer) and as_if_up(self.healthy) == self.last_resort
-        return self.last_resort if is_single else first([self.healthy, self.last_resort]) or self.last_resort
+        if is_single:
+            return self.last_resort
+        return first([self.healthy, self.last_resort]) or self.last_resort
 
 
 def first(rules: Iterable[Rule | None]) -> Rule | None:
     """The first of the rules that does not fail. Those after one that never fails are dropped."""
     members: dict[Rule, None] = {}
-    for member in (member for rule in rules for member in chain_of(rule)):
+    candidates = (member for rule in rules for member in chain_of(rule))
+    for member in candidates:
         members[member] = None
         if never_fails(member):
             break
@@ -98,7 +101,8 @@ def together(rules: Iterable[Rule | None]) -> Rule | None:
     """All answers in the rules that do not fail."""
     members = tuple(dict.fromkeys(answer for rule in rules for answer in answers_in(rule)))
     if len(members) > 1 and all(member.condition == UP for member in members):
-        return Answer(tuple(dict.fromkeys(value for member in members for value in member.values)))
+        values = dict.fromkeys(value for member in members for value in member.values)
+        return Answer(tuple(values))
     return Together(members) if len(members) > 1 else next(iter(members), None)
 
 
@@ -147,7 +151,8 @@ def usual_values(rule: Rule) -> tuple[str, ...]:
         case First():
             return usual_values(rule.members[0])
         case Draw():
-            return usual_values(rule.members[rule.shares.index(max(rule.shares))])
+            likeliest = rule.shares.index(max(rule.shares))
+            return usual_values(rule.members[likeliest])
     return tuple(value for answer in answers_in(rule) for value in answer.values)
 
 
@@ -159,7 +164,10 @@ def _with_members(rule: First | Draw | Together, change: Callable[[Rule], Rule |
 
 
 def _keeps_shares(rule: Draw) -> bool:
-    """Whether the members fail all at once, or never. Only then can they take part in an outer draw themselves:
-    otherwise the share of one that fails would go to all of that draw, instead of staying with the others."""
+    """Whether the members fail all at once, or never.
+
+    Only then can they be merged into an outer draw. Otherwise the share of a failed member would be spread over the
+    whole outer draw, instead of staying with the other members.
+    """
     conditions = {answer.condition for answer in answers_in(rule)}
     return len(conditions) == 1 or all(map(never_fails, rule.members))
