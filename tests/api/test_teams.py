@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import AsyncIterator
 from pathlib import Path
 from typing import Any
@@ -27,8 +28,15 @@ async def teams(tmp_path: Path) -> AsyncIterator[TwoTeams]:
         yield running
 
 
+def with_secret(text: str) -> Any:
+    """The configuration with this text in place of every secret that team a must not see."""
+    sections = json.loads(json.dumps(configuration()).replace(SECRET, text))
+    del sections["contact_groups"]  # their secret is only a part of a URL
+    return sections
+
+
 def with_record(zone_name: str, *record: str) -> dict[str, Any]:
-    (body,) = [body for body in configuration()["zones"] if body["name"] == zone_name]
+    (body,) = [body for body in with_secret("(hidden)")["zones"] if body["name"] == zone_name]
     return {"zones": [{**body, "records": [*body["records"], records(*record)]}]}
 
 
@@ -84,7 +92,9 @@ PLANS: list[tuple[str, dict[str, Any], str]] = [
     ("a", monitor("b"), "the team a may not use the environment variable TRUNKLINE_HEADER_b"),
     ("a", contact(url_env="HOME"), "may not use the environment variable HOME"),
     ("a", contact(url="slack://a/b/c?template=notes.json"), "could read files of the node"),
-    ("a", configuration(), ""),
+    ("a", with_secret("(hidden)"), ""),
+    ("a", configuration(), "may not send a secret for zone example.com"),
+    ("b", {"monitors": [{"name": "b", "protocol": "http", "headers": {"Authorization": SECRET}}]}, ""),
     ("both", address(), "the token is in several teams: a, b"),
     ("both", address(team="b"), ""),
     ("both", address() | {"pools": [{"name": "b", "addresses": ["new"]}]}, ""),
@@ -152,6 +162,37 @@ async def test_a_team_reads_only_its_own_secrets(teams: TwoTeams) -> None:
     for path in [*paths, "dependencies?kind=monitor&key=b", "zones"]:
         assert SECRET not in (await teams.send("a", f"GET /{path}")).text, path
         assert SECRET in (await teams.send("both", f"GET /{path}")).text, path
+
+
+def requests_with_guess(guess: str) -> list[tuple[str, Any]]:
+    """Requests that change nothing if the guess is the stored secret."""
+    sections = with_secret(guess)
+    (shared_zone,) = [body for body in sections["zones"] if "updates" in body]
+    return [
+        ("PATCH /monitors/b", {"headers": {"Authorization": guess}}),
+        ("PATCH /monitors/shared-secret", {"headers": {"Cookie": guess}}),
+        ("PATCH /contact_groups/b", {"channels": [{"url": f"json://127.0.0.1:9/{guess}"}]}),
+        ("PATCH /zones/example.com", {"updates": shared_zone["updates"]}),
+        ("PUT /monitors/b", {"protocol": "http", "headers": {"Authorization": guess}}),
+        ("PUT /zones/example.com", shared_zone),
+        ("POST /apply", sections),
+        ("POST /plan", sections),
+    ]
+
+
+@pytest.mark.parametrize("token", ["a", "viewer-a", "orphan"])
+async def test_no_response_confirms_a_guess_of_a_secret(teams: TwoTeams, token: str) -> None:
+    for right, wrong in zip(requests_with_guess(SECRET), requests_with_guess("d3JvbmctZ3Vlc3M="), strict=True):
+        to_right = await teams.send(token, *right)
+        to_wrong = await teams.send(token, *wrong)
+        assert to_right.status_code == to_wrong.status_code == 403, right
+        assert to_right.text == to_wrong.text, right
+
+
+async def test_a_patch_of_a_shared_zone_keeps_its_hidden_keys(teams: TwoTeams) -> None:
+    (body,) = with_record("example.com", "mail", "A", "192.0.2.9")["zones"]
+    assert (await teams.do("a", "PATCH /zones/example.com", {"records": body["records"]}))["documents"]
+    assert teams.node.config.zones["example.com"].updates[0].key.secret == SECRET
 
 
 async def test_a_team_cannot_send_a_test_alert_with_a_copy_of_the_group_of_another(teams: TwoTeams) -> None:

@@ -19,7 +19,7 @@ from trunkline.api.router import JSON, V1Router, schema_reference
 from trunkline.control.documents.apply import apply, delete, draft_of, parse_large_zones, require_document
 from trunkline.control.documents.change import Change, Draft
 from trunkline.control.lookup import find_key
-from trunkline.control.roles import TEAM_KINDS, Principal, readable_keys, readers, reads_secrets, writers
+from trunkline.control.roles import TEAM_KINDS, Principal, is_owned, readable_keys, readers, reads_secrets, writers
 from trunkline.control.teams.rights import require_owned
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
@@ -78,7 +78,11 @@ class Resource:
         key = self.model.kind, self._name_in(request.http)
         patch = await bodies.read_json(request.http)
 
-        def patched(stored: Document) -> ParsedObject:
+        def patched(stored: Document, config: Config) -> ParsedObject:
+            # With placeholders for the secrets of others, the result contains only secrets that the caller has sent.
+            teams = request.caller.teams
+            if teams and not is_owned(stored, teams, config):
+                stored = without_secrets(stored)
             return self._parse(bodies.merge_patch(stored.model_dump(mode="json"), patch), request.http)
 
         # Patching a large zone takes many seconds. So it is done before the change is submitted, while other changes
@@ -86,7 +90,7 @@ class Resource:
         stored_earlier = request.node.config.documents.get(key)
         patched_earlier = None
         if isinstance(stored_earlier, Zone) and stored_earlier.is_large:
-            document, warnings = await asyncio.to_thread(patched, stored_earlier)
+            document, warnings = await asyncio.to_thread(patched, stored_earlier, request.node.config)
             (document,) = await parse_large_zones([document], request.node.config)
             patched_earlier = document, warnings
 
@@ -95,7 +99,7 @@ class Resource:
             if patched_earlier and stored is stored_earlier:
                 document, warnings = patched_earlier
             else:
-                document, warnings = patched(stored)
+                document, warnings = patched(stored, config)
             return draft_of([document], config, warnings)
 
         return await self._write(request, Change(derive))

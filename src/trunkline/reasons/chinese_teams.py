@@ -16,6 +16,8 @@ TEAM_REASONS = {
     "deletion_of": "删除{document}",
     "state_of_all_teams": "所有团队共用的状态",
     "channel_may_read_files": "联系人 {name} 中可能读取节点文件的 URL（只有管理员可以填写）",
+    "secret_of_others": "{document} 不完全属于令牌 {name} 的团队，因此不能为其提交敏感信息"
+    " | 请像 `trunkline export` 的输出那样，用 {placeholder} 代替每项敏感信息",
     "which_team": "令牌属于多个团队：{teams:、} | 请指定新对象所属的团队，例如 `team: {team}`",
     "team_name_with_wildcard": "{name} 是泛域名 | 请去掉 *：团队拥有其域名之下的所有域名",
     "name_of_two_teams": "团队 {team} 也列出了 {name} | 每个域名只能列在一个团队中；一个令牌可以属于多个团队",

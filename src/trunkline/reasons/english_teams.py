@@ -18,6 +18,8 @@ TEAMS = {
     "state_of_all_teams": "state that all teams share",
     "channel_may_read_files": "a URL in the contact group {name} that could read files of the node, which only an "
     "admin may enter",
+    "secret_of_others": "the token {name} may not send a secret for {document}, which its teams do not own "
+    "| write {placeholder} in place of each secret, as `trunkline export` does",
     "which_team": "the token is in several teams: {teams:, } | name the team of this new object, as in `team: {team}`",
     "team_name_with_wildcard": "{name} is a wildcard | leave out the *: a team owns everything below its names",
     "name_of_two_teams": "the team {team} lists {name} too | list each name in one team; a token can be in several",

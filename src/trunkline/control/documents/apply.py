@@ -87,7 +87,7 @@ def delete_dynamic_records(name: str, record_type: str | None = None) -> Change:
     return Change(derive, is_undoable=False)
 
 
-def draft_of(documents: Iterable[Document], present: Config, warnings: Sequence[Problem] = ()) -> Draft:
+def draft_of(documents: Sequence[Document], present: Config, warnings: Sequence[Problem] = ()) -> Draft:
     """A draft that writes the objects.
 
     Placeholders are replaced with the stored secrets. Zones keep the stored records that came from transfers and from
@@ -95,7 +95,7 @@ def draft_of(documents: Iterable[Document], present: Config, warnings: Sequence[
     """
     with_secrets = with_stored_secrets(map(as_stored, documents), present)
     all_warnings = (*warnings, *unused_records(with_secrets, present))
-    return Draft(put=with_stored_records(with_secrets, present), warnings=all_warnings)
+    return Draft(put=with_stored_records(with_secrets, present), warnings=all_warnings, as_sent=documents)
 
 
 async def parse_large_zones(documents: Sequence[Document], present: Config) -> Sequence[Document]:

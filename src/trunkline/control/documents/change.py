@@ -30,6 +30,8 @@ class Draft:
     warnings: tuple[Problem, ...] = ()
     refusal: Callable[[Sequence[Problem]], TrunklineError] = DocumentError
     """Makes the error for the problems that validation finds."""
+    as_sent: Sequence[Document] = ()
+    """The objects of `put` before the stored secrets have replaced their placeholders."""
 
     @property
     def written(self) -> Sequence[Document]:

@@ -11,7 +11,7 @@ from trunkline.control.documents.authors import with_author
 from trunkline.control.documents.change import Change, Draft
 from trunkline.control.documents.new_problems import find_new_problems
 from trunkline.control.roles import Principal
-from trunkline.control.teams.rights import authorise_team
+from trunkline.control.teams.rights import authorise_team, refuse_foreign_secrets
 from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
@@ -53,6 +53,7 @@ def prepare(node: Node, change: Change, principal: Principal, present: Config) -
     after = present.changed(changed, draft.deleted, present.revision)
 
     # Rights come first: the problems of a change that is not the caller's to make would only mislead.
+    refuse_foreign_secrets(principal, draft.as_sent, present)
     authorise_team(principal, present, after, changed_keys)
 
     keys_to_check = None if change.covers_all else changed_keys  # None checks all objects

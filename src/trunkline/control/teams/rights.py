@@ -8,7 +8,7 @@ from itertools import islice
 
 from trunkline.alerts.channels import may_read_files
 from trunkline.control.documents.record_changes import record_differences
-from trunkline.control.roles import MAX_NAMED_OBJECTS, Principal
+from trunkline.control.roles import MAX_NAMED_OBJECTS, Principal, is_owned
 from trunkline.control.teams.names import ForeignName, NameRights
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
@@ -18,6 +18,8 @@ from trunkline.documents.document import Document
 from trunkline.documents.kind_names import KINDS_WITH_TEAM, OPERATIONS, SECTION_OF
 from trunkline.documents.node_documents import ActiveMember, LastGood, Ranking
 from trunkline.documents.pool import Address
+from trunkline.documents.reading.secret_values import HIDDEN
+from trunkline.documents.secrets import without_secrets
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.zone import RECORD_FIELDS, Zone
 from trunkline.errors import Forbidden
@@ -37,6 +39,22 @@ def authorise_team(principal: Principal, before: Config, after: Config, changed_
     objections = (objection for key in changed_keys for objection in judge.objections(key))
     if first_objections := tuple(islice(objections, MAX_NAMED_OBJECTS)):
         raise _refusal(principal, before, first_objections, unnamed_count=sum(1 for _ in objections))
+
+
+def refuse_foreign_secrets(principal: Principal, sent: Iterable[Document], config: Config) -> None:
+    """Raises Forbidden if a member of teams sends a secret, instead of its placeholder, in an object of others.
+
+    The stored secret is refused like any other. Otherwise the response would confirm a correct guess.
+    """
+    if not principal.teams:
+        return
+    for document in sent:
+        stored = config.documents.get((document.kind, document.key))
+        if stored is None or without_secrets(document) == document:
+            continue
+        if not is_owned(stored, principal.teams, config):
+            title = Reason("document", kind=document.kind, name=document.key)
+            raise Forbidden(Reason("secret_of_others", name=principal.name, document=title, placeholder=HIDDEN))
 
 
 def require_owned(principal: Principal, document: Document, config: Config) -> None:
