@@ -221,7 +221,8 @@ async def read_demand_news(
     known = await _read(request, KNOWN_DEMAND)
     known_at = node.queries.clock()
     await until_shutdown(request, wait_for_news(node, known, known_at, wait))
-    return await asyncio.to_thread(respond, await news_for(node, known, known_at))
+    news = await news_for(node, known, known_at)
+    return await asyncio.to_thread(respond, news)
 
 
 @router.add(

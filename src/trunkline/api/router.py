@@ -83,8 +83,9 @@ class V1Router(APIRouter):
         Operators of teams may use what viewers may, and routes with `teams`. Such a route must limit them to what their
         teams own, as `submit` does.
 
-        A request is in the audit log if it may change something: if it is no GET, and is closed to viewers. `audit` is
-        another dependency for that log, or None for the messages that nodes and agents exchange all the time.
+        A request is in the audit log if it may change something: if it is not a GET, and is closed to viewers. To
+        deviate from that, pass another dependency as `audit`, or None for the messages that nodes and agents exchange
+        all the time.
         """
 
         async def require_role(caller: Caller) -> None:
@@ -103,7 +104,8 @@ class V1Router(APIRouter):
             openapi_extra["requestBody"] = partial(request_body, body)  # LateRoute calls it when the route is built
         guards = [Depends(require_role), Depends(refuse_unknown)]
         if isinstance(audit, str):
-            audit = audit_change if method != "GET" and Role.VIEWER not in roles else None
+            may_change = method != "GET" and Role.VIEWER not in roles
+            audit = audit_change if may_change else None
         if audit:
             guards.insert(0, Depends(audit, scope="function"))
         return self.api_route(

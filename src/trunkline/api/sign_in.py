@@ -115,7 +115,7 @@ async def finish_sign_in(request: Request, node: ThisNode) -> SignedIn:
             raise Unauthorized(Reason("user_refused", error=quoted(arrival.error) or None))
         async with _provider(request, settings) as provider:
             identified = await browser.identify(provider, arrival.code, arrival.verifier, redirect_uri)
-        request.app.state.provider_watch.note_sign_in(None)
+        request.app.state.provider_watch.note_sign_in(failure=None)
         attempt.user = identified.user
         rights = browser.require_rights(identified, browser.settings_of(node.config))
         secret = new_secret()
@@ -164,7 +164,8 @@ async def confirm_terminal(request: Request, node: ThisNode, caller: Caller) -> 
 async def sign_out(request: Request, node: ThisNode, caller: Caller) -> None:
     """Revokes the caller's token, which must come from a sign-in. The user's other tokens stay valid."""
     with recorded(request, SignInAttempt("sign-out")) as attempt:
-        token, attempt.user = _signed_in_token(node, caller)
+        token, user = _signed_in_token(node, caller)
+        attempt.user = user
         await remove_token(node, token.name)
         attempt.token = token
 
@@ -180,7 +181,8 @@ def _signed_in_token(node: Node, caller: Principal) -> tuple[Token, User]:
 async def _read(request: Request, model: type[P]) -> P:
     """Counts the request against the limit of its client, and reads its body."""
     request.app.state.sign_in_limits.count(client_address(request))
-    return read_document(model, parse_json(await read_limited(request, MAX_BODY)), lambda path: "request")
+    body = await read_limited(request, MAX_BODY)
+    return read_document(model, parse_json(body), lambda path: "request")
 
 
 @asynccontextmanager

@@ -25,7 +25,7 @@ MAX_CONNECTIONS = 32
 
 
 class SignInLimits:
-    """Its methods raise NotReady above a limit. Use it only in the event loop's thread."""
+    """Counts requests and connections, and raises NotReady above a limit. Use it only in the event loop's thread."""
 
     def __init__(self, clock: Callable[[], float] = time.monotonic) -> None:
         self._clock = clock
@@ -39,7 +39,10 @@ class SignInLimits:
         if now >= self._window_end:
             self._window_end = now + WINDOW
             self._counts.clear()
-        client = str(ip_network((address.partition("%")[0], 64), strict=False)) if ":" in address else address
+        client = address
+        if ":" in address:
+            without_scope, _, _ = address.partition("%")
+            client = str(ip_network((without_scope, 64), strict=False))
         if client not in self._counts and len(self._counts) >= MAX_CLIENTS:
             client = "others"
         self._counts[client] += 1

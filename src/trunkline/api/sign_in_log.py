@@ -37,7 +37,8 @@ def record_sign_in(request: Request, attempt: SignInAttempt) -> None:
     if attempt.refusal:
         access_log.warn(f"refused a {attempt.action}{user} from {address}: {attempt.refusal}")
     elif attempt.token:
-        access_log.logins += attempt.action == "sign-in"
+        if attempt.action == "sign-in":
+            access_log.logins += 1
         log.info(f"{attempt.action}{user} from {address}, with the token {attempt.token.name}")
 
 

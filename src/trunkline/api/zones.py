@@ -58,7 +58,8 @@ async def read_delegation(node: ThisNode, name: str, lookup: LookupParameters) -
     """Queries the servers of the parent zone, and then each name server that the parent or the zone itself lists.
     Without parameters, it queries like the watch: with the zone's `parent_server`, and the resolvers of the node."""
     zone = hosted_zone(node.config, name_in_path(name))
-    if lookup == Lookup(destinations=lookup.destinations):
+    has_no_parameters = lookup == Lookup(destinations=lookup.destinations)
+    if has_no_parameters:
         lookup = lookup_for(node, zone, lookup.destinations)
     return await check_delegation(node, zone.name, lookup)
 

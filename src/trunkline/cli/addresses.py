@@ -48,7 +48,7 @@ Duration = Annotated[str | None, typer.Option("--for", help=f"End after {DURATIO
 
 
 def plan_overrides(client: Client, addresses: Iterable[str], state: str, reason: str, duration: str | None) -> Plan:
-    """What `put_overrides` would change. Raises its errors."""
+    """What `put_overrides` would change. Raises the same errors as it does."""
     return client.plan(_checked_overrides(client, addresses, state, reason, duration))
 
 
@@ -66,7 +66,7 @@ def put_overrides(
     client: Client, addresses: Iterable[str], state: str, reason: str, duration: str | None, *, alert: bool = False
 ) -> ApplyResult:
     """Writes the overrides of these addresses in one revision. Raises NotFound if an address does not exist."""
-    _checked_overrides(client, addresses, state, reason, duration)
+    _checked_overrides(client, addresses, state, reason, duration)  # only for its errors; its times are this machine's
     now = client.node_time()  # the client knows the node's time from the responses to the requests above
     overrides = (_override_document(name, state, reason, duration, now) for name in addresses)
     return client.apply([override.model_copy(update={"alert": alert}) for override in overrides], why=reason)
@@ -91,7 +91,8 @@ def apply_feature(client: NodeClient, documents: Sequence[Document], reason: str
     try:
         return client.apply(documents, why=reason)
     except DocumentError as error:
-        if not any(problem.message.startswith(("unknown section", "unknown field")) for problem in error.problems):
+        messages = (problem.message for problem in error.problems)
+        if not any(message.startswith(("unknown section", "unknown field")) for message in messages):
             raise
         too_old = text(f"the node is too old for {feature}", "upgrade it")
         raise DocumentError([Problem("", "", too_old)]) from None
@@ -170,7 +171,7 @@ def require_address(client: Client, name: str) -> None:
     try:
         client.get("address", name)
     except NotFound:
-        with suppress(NotFound):
+        with suppress(NotFound):  # if the name is that of a pool, a better error replaces this one
             client.get("pool", name)
             remedy = f"write --pool {shell_word(name)} for all of its addresses"
             raise typer.BadParameter(f"{name} is a pool: {remedy}") from None

@@ -148,7 +148,8 @@ def _set_enabled(session: Session, arguments: list[str], *, enabled: bool, reaso
             yield Text.assemble(f"{title} is ", state, f"; revision {result.revision}: {effect_of(result)}")
         else:
             yield Text.assemble(f"{title} is already ", state, f"; revision {result.revision}")
-        yield from _remaining_overrides(session.client, kind, key) if enabled else ()
+        if enabled:
+            yield from _remaining_overrides(session.client, kind, key)
 
     print_change(session, result, wait, render, confirmed)
 
@@ -157,8 +158,11 @@ def _remaining_overrides(client: NodeClient, kind: str, key: str) -> Output:
     """Says if an enabled address, or addresses of an enabled pool, are still out of the answers."""
     if kind == "access_domain":
         return
-    is_pool = kind == "pool"
-    names = [member["address"] for member in client.get(kind, key).body.get("addresses", ())] if is_pool else [key]
+    if kind == "pool":
+        members = client.get(kind, key).body.get("addresses", ())
+        names = [member["address"] for member in members]
+    else:
+        names = [key]
     for override in client.list("override").body:
         name = override["name"]
         if name in names and override["state"] != "up":

@@ -1,4 +1,4 @@
-"""The commands, in the groups of `trunkline --help`. This module imports none of them, and no library."""
+"""The commands, in the groups of `trunkline --help`. This module imports no command or library, so it loads fast."""
 
 from __future__ import annotations
 

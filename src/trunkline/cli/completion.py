@@ -73,7 +73,8 @@ def _bash_words() -> tuple[list[str], str]:
     """The arguments before the cursor, and the word at the cursor, as Bash passes them."""
     words = _split(os.environ["COMP_WORDS"])
     position = int(os.environ["COMP_CWORD"])
-    return words[1:position], words[position] if position < len(words) else ""
+    incomplete = words[position] if position < len(words) else ""
+    return words[1:position], incomplete
 
 
 def _words_of_line() -> tuple[list[str], str]:

@@ -108,8 +108,10 @@ def _print_dry_run(session: Session, names: Sequence[str], schedule: Maintenance
 
 
 def _print_preview(session: Session, names: Sequence[str], schedule: Maintenance | None, *, yes: bool) -> Harm | None:
-    """Prints what the drain changes, with --json only its warnings, and asks on a terminal if it does harm. A drain
-    does not depend on its preview. Returns the harm that was printed."""
+    """Prints what the drain changes; with --json, only its warnings. On a terminal, a harmful drain must be confirmed.
+
+    Returns the harm that was printed. If the node cannot make a preview, the drain still goes ahead.
+    """
     try:
         preview = preview_drain(session.client, names, schedule)
     except NotReady as error:

@@ -51,7 +51,8 @@ def events(
 
 
 def _read(session: Session, limit: int, **filters: Any) -> Iterator[Event]:
-    """The newest entries of each log. Consequences come before their causes, as in a list with the newest first."""
+    """The newest entries of each log. The logs are read from consequences to causes, so that events with the same time
+    are in the right order in a list with the newest first."""
     client = session.client
     for alert in client.log("alerts", limit=limit, **filters):
         yield Event("alerts", alert.at, alert, _alert(alert))
@@ -104,9 +105,8 @@ def _endpoints(endpoints: Iterable[str]) -> str:
 def _health(status: LoggedStatus) -> Text:
     state = output.health_text(status.health) if status.enabled else output.state_text("disabled")
     reason = output.reason_beside(status.health, status.because)
-    return Text.assemble(
-        f"{output.document_title(status.kind, status.key)} is ", state, f": {reason}" if reason else ""
-    )
+    title = output.document_title(status.kind, status.key)
+    return Text.assemble(f"{title} is ", state, f": {reason}" if reason else "")
 
 
 def _write(write: HistoryEntry) -> Text:

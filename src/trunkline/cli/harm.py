@@ -29,11 +29,11 @@ Yes = Annotated[
 
 
 def confirm_harm(make_plan: Callable[[], Plan], *, yes: bool) -> Harm | None:
-    """On a terminal, plans the change, and asks if it does harm. Returns the harm that the user has agreed to.
+    """On a terminal, plans the change, and asks for confirmation if it does harm. Returns the confirmed harm.
 
     Ends the command if the user does not agree. A change that cannot be planned is left to the write, which either
-    works without a plan, or fails with a better message. The answer may take long, so the change is then planned again,
-    and other harm needs a new answer.
+    works without a plan, or fails with a better message. The user may take long to answer, so the change is planned
+    again afterwards, and different harm needs a new confirmation.
     """
     if yes or not _is_interactive():
         return None
@@ -69,7 +69,9 @@ def _has_same_size(harm: Harm, other: Harm | None) -> bool:
     """Whether both have the same confirmation, and the same number of names with each effect."""
     if other is None or other.confirmation != harm.confirmation:
         return False
-    return {group.effect: group.count for group in harm.groups} == {group.effect: group.count for group in other.groups}
+    counts = {group.effect: group.count for group in harm.groups}
+    other_counts = {group.effect: group.count for group in other.groups}
+    return counts == other_counts
 
 
 def print_harm(harm: Harm | None, confirmed: Harm | None = None) -> None:

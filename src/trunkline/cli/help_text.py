@@ -19,7 +19,7 @@ MIN_WIDTH = 60
 MAX_WIDTH = 100
 
 MAX_NAME_WIDTH = 26
-"""A longer name of an option has its meaning on the next line."""
+"""If the name of an option is longer than this, its meaning begins on the next line."""
 
 MAX_CHOICES_WIDTH = 16
 """Choices that take more room are listed in the meaning of their option, not in its name."""
@@ -46,7 +46,8 @@ _PARAMETERS_BY_VALUE = {
 }
 
 VALUE_NAMES = {name: value for value, names in _PARAMETERS_BY_VALUE.items() for name in names.split()}
-"""What help calls the value of an option or argument that has no `metavar`, where its own name does not fit."""
+"""The word that stands for the value of each option or argument. It is listed only for those that have no `metavar`,
+and whose own name would be a poor word for the value."""
 
 
 def help_text(command: Any, context: Any) -> str:
@@ -139,7 +140,8 @@ def meaning_of(parameter: Any, quote: str = "") -> str:
     meaning: str = parameter.help or ""
     choices = choices_of(parameter)
     if choices and "|" not in value_name(parameter):
-        meaning += f" Values: {', '.join(f'{quote}{choice}{quote}' for choice in choices)}."
+        quoted_choices = ", ".join(f"{quote}{choice}{quote}" for choice in choices)
+        meaning += f" Values: {quoted_choices}."
     elif limits := _limits(parameter.min, parameter.max):
         meaning += f" Values: {limits}."
     default = _default_of(parameter)
@@ -152,10 +154,10 @@ def meaning_of(parameter: Any, quote: str = "") -> str:
     return meaning.strip()
 
 
-def _limits(least: float | None, most: float | None) -> str:
-    if most is None:
-        return "" if least is None else f"at least {least:,}"
-    return f"at most {most:,}" if least is None else f"{least:,} to {most:,}"
+def _limits(minimum: float | None, maximum: float | None) -> str:
+    if maximum is None:
+        return "" if minimum is None else f"at least {minimum:,}"
+    return f"at most {maximum:,}" if minimum is None else f"{minimum:,} to {maximum:,}"
 
 
 def _default_of(parameter: Any) -> str:

@@ -30,7 +30,7 @@ class LocalTransport(httpx.BaseTransport):
 
     def close(self) -> None:
         """Closes the connections."""
-        if "_full_transport" in vars(self):
+        if "_full_transport" in vars(self):  # otherwise reading the cached property would create it
             self._full_transport.close()
 
 

@@ -105,8 +105,9 @@ def _problem_text(problem: ListedProblem, now: float, *, with_details: bool) -> 
     text = Text.assemble((f"{problem.severity:8}", STYLES.get(problem.severity, "")), "  ", summary)
     if problem.since:
         text.append(f", for {duration(now - problem.since)}", "dim")
-    for sentence in problem.because.splitlines() if with_details else ():
-        text.append(f"\n          {sentence}", "dim")
+    if with_details:
+        for sentence in problem.because.splitlines():
+            text.append(f"\n          {sentence}", "dim")
     return text
 
 

@@ -84,12 +84,14 @@ def _address_health(address: AddressStatus) -> str:
 
 def _urgency(address: AddressStatus) -> int:
     """The sort key that puts addresses with problems first, then those that an operator took out."""
+    taken_out = len(URGENT_HEALTH)
+    unremarkable = taken_out + 1
     if not address.enabled:
-        return len(URGENT_HEALTH) + 1
+        return unremarkable
     health = "exceptional" if address.held else _address_health(address)
     if health in URGENT_HEALTH:
         return URGENT_HEALTH.index(health)
-    return len(URGENT_HEALTH) + (1 if address.available else 0)
+    return unremarkable if address.available else taken_out
 
 
 def _address_reason(address: AddressStatus) -> str:

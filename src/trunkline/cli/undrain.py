@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from trunkline.documents.maintenance import Maintenance
 
 MISSING_ROUTE = "there is no route "
-"""How the error begins with which a node of an earlier release responds."""
+"""The beginning of the error that a node of an earlier release returns for a route that it lacks."""
 
 
 def undrain(
@@ -84,7 +84,8 @@ def undrain(
     confirmed = None
     if plan.harm:
         confirmed = confirm_harm(lambda: client.plan_undrain(names, planned=planned, series=series), yes=yes)
-    print_change(session, client.undrain(names, planned=planned, series=series, why=reason), wait, render, confirmed)
+    result = client.undrain(names, planned=planned, series=series, why=reason)
+    print_change(session, result, wait, render, confirmed)
 
 
 def _undrain_on_older_node(

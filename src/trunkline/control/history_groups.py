@@ -26,6 +26,7 @@ def group_changes(
     changes: Iterable[StoredChange], reduce: Callable[[StoredChange], RecordedChange]
 ) -> tuple[ChangeGroup, ...]:
     """The largest groups of at least two objects. `reduce` returns what the reader may see of the differing fields."""
+    # A group is identified by the kind of its objects, what happened to them, and their differences as text.
     counts: Counter[tuple[str, ChangeKind, str]] = Counter()
     differences_by_text: dict[str, tuple[FieldChange, ...]] = {"": ()}
     text_by_bodies: dict[str, str] = {}  # parsing is slow, and the bodies in a bulk change differ only in their names

@@ -53,7 +53,7 @@ def _described(
         return ResolvedHost(host.name, host.type, line, str(reason), reason, stale=resolution.failure is not None)
     ips = result.ips if result.exists else ()
     left_out = _down_among(ips, availability.addresses.get(address), client_lines)
-    resolved = _time_of(node, host, line, result)
+    resolved_at = _time_of(node, host, line, result)
     reason = Reason(
         "host_resolved",
         host=host.name,
@@ -61,7 +61,7 @@ def _described(
         line=line,
         result=_outcome(host, result),
         source=Reason("resolved_by_subnet" if result.by_subnet else "resolved_at_location", location=result.location),
-        at=resolved,
+        at=resolved_at,
         left_out=left_out or None,
         denied=result.denied or None,
         cause=result.failure,
@@ -79,7 +79,7 @@ def _described(
         ttl=result.ttl,
         location=result.location,
         by_subnet=result.by_subnet,
-        resolved=resolved,
+        resolved=resolved_at,
         stale=result.failure is not None,
     )
 

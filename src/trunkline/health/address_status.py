@@ -78,7 +78,7 @@ def endpoint_of(task: Task, config: Config) -> str | None:
 
 
 def checked_endpoints(address: Address, config: Config, resolutions: Resolutions = NOTHING_RESOLVED) -> dict[Task, str]:
-    """The `endpoint_of` each task of an address."""
+    """The endpoint that each task of an address checks; see `endpoint_of`."""
     tasks = tasks_of(address, config, resolutions)
     if address.flatten:
         return {task: endpoint_of(task, config) or address.endpoint for task in tasks}
@@ -124,7 +124,8 @@ def _checked_status(address: Address, tasks: Sequence[Task], verdicts: Verdicts)
 
 def _as_silenced(checked: Status, silence: Silence) -> Status:
     """Adds the silence to the reason of a failure, so that whatever shows the failure shows the silence too."""
-    if checked.health not in (Health.OK_ALERT, Health.EXCEPTIONAL) and not (checked.lines or checked.fails_somewhere):
+    has_failure = checked.health in (Health.OK_ALERT, Health.EXCEPTIONAL) or checked.lines or checked.fails_somewhere
+    if not has_failure:
         return checked
     return replace(checked, reason=silence.added_to(checked.reason))
 
@@ -167,7 +168,8 @@ def _health(address: Address, verdicts: Sequence[tuple[Task, Verdict]]) -> tuple
         cause = _notable_result(verdicts) or first_verdict.reason
     if not failing:
         return Health.OK, cause
-    if address.judgement.met(len(verdicts) - len(failing), len(verdicts)):
+    passing_count = len(verdicts) - len(failing)
+    if address.judgement.met(passing_count, len(verdicts)):
         return Health.OK_ALERT, Reason("judgement_met", cause=cause, judgement=str(address.judgement))
     return Health.EXCEPTIONAL, cause
 

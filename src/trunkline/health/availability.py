@@ -246,12 +246,14 @@ def lines_without_pool(domain: SteeringSettings, config: Config, available_pools
     if DEFAULT in served_lines:
         return []
     unserved = sorted(used_lines - served_lines)
-    return [line for line in unserved if not domain.parent_lines or served_lines.isdisjoint(ancestors(line))]
+    if not domain.parent_lines:
+        return unserved
+    return [line for line in unserved if served_lines.isdisjoint(ancestors(line))]
 
 
 def missed_pools(domain: SteeringSettings, config: Config, available_pools: Collection[str]) -> frozenset[str]:
-    """The pools that could serve the clients who get the fallback. `available_pools` are those of this access domain
-    that are available."""
+    """The pools whose recovery would help the clients who get the fallback. `available_pools` are the available pools
+    of this access domain."""
     if not available_pools:
         return frozenset(ref.pool for ref in domain.pools)
     unserved = lines_without_pool(domain, config, available_pools)

@@ -1,7 +1,7 @@
 """Turns repeated checks of a zone's delegation into problems that begin and end.
 
 A fault counts only after several checks in a row have found it, and ends after as many have not. So a lost packet, or a
-change that has not reached all servers of the parent, is no alarm.
+change that has not reached all servers of the parent, causes no alarm.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ CONFIRMATIONS = 3
 """The number of checks in a row after which a fault begins or ends."""
 
 MAX_INCOMPLETE_CHECKS = 6
-"""One more incomplete check in a row is a problem. They are an hour apart from first to last."""
+"""More incomplete checks in a row than this are a problem. By then, an hour has passed since the first."""
 
 BROKEN = "delegation_broken"
 """The code for faults that keep resolvers from resolving the zone."""
@@ -132,11 +132,12 @@ def after_check(before: DelegationState | None, observation: Observation, now: f
         return replace(state, faults=before.faults, contradictions=before.contradictions)
 
     seen = {fault.key: fault for fault in observation.faults}
-    if observation.obstacle:
+    if observation.obstacle:  # the DS records are unknown, so their faults count as unchanged
         seen |= {key: fault for key, (fault, _) in before.faults.items() if fault.reason.code in DS_FAULTS}
     faults = {key: (seen.get(key, fault), since) for key, (fault, since) in before.faults.items()}
     contradictions = {}
-    for key in sorted(seen.keys() ^ before.faults.keys()):
+    appeared_or_vanished = seen.keys() ^ before.faults.keys()
+    for key in sorted(appeared_or_vanished):
         count = before.contradictions.get(key, 0) + 1
         if count < CONFIRMATIONS:
             contradictions[key] = count

@@ -65,7 +65,8 @@ def _host_health(host: Host, resolution: Resolution, ips: IpStatuses, unchecked:
     def status_on(client_lines: Sequence[str]) -> Status:
         result = resolution.on(client_lines)
         assert result is not None, "the line default has a result"
-        cause = _why_down(host, result, {ip: checked[ip].on(client_lines) for ip in result.ips if ip in checked})
+        statuses_on_lines = {ip: checked[ip].on(client_lines) for ip in result.ips if ip in checked}
+        cause = _why_down(host, result, statuses_on_lines)
         return _down(cause) if cause else Status(Health.OK_ALERT, True, several(troubles))
 
     by_line = [status.lines for status in checked.values() if status.lines]

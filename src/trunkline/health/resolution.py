@@ -85,7 +85,7 @@ class Resolutions:
         return Resolutions({host: replace(self.of(host), results=self.of(host).results[-1:]) for host in hosts})
 
     def changed_since(self, before: Resolutions) -> set[Host]:
-        """The hosts that have another resolution than `before`."""
+        """The hosts whose resolution has been replaced since `before`."""
         if self.hosts is before.hosts:
             return set()
         return {host for host in self.hosts.keys() | before.hosts.keys() if self.of(host) is not before.of(host)}
@@ -103,6 +103,7 @@ def resolution_of(
     """The resolution of a host for `default` and these `lines`. `lines_of_agents` and `lines_of_nodes` give the lines
     that each location is on."""
     lines_of_locations = {**lines_of_agents, **lines_of_nodes}
+    # In order of preference: lookups without a client subnet come first.
     ordered = sorted(lookups, key=lambda lookup: (bool(lookup.line), lookup.location, lookup.line))
     with_result = [lookup for lookup in ordered if lookup.has_result]
     if not with_result:
@@ -152,9 +153,9 @@ def _best_for_line(candidates: Sequence[Lookup], newest: float) -> Lookup | None
             return lookup
     if not with_result:
         return None
-    last = with_result[0]
-    was_subnet_tried = any(lookup.line and lookup.attempted > _obsolete_from(last) for lookup in candidates)
-    return None if was_subnet_tried else last
+    best = with_result[0]
+    was_subnet_tried = any(lookup.line and lookup.attempted > _obsolete_from(best) for lookup in candidates)
+    return None if was_subnet_tried else best
 
 
 def _is_obsolete(lookup: Lookup, newest: float) -> bool:

@@ -50,7 +50,7 @@ class Status:
 
     @property
     def anywhere(self) -> Status:
-        """The status on the first line that has the object available; this status itself if no line has."""
+        """The status on the first line for which the object is available; this status itself if there is none."""
         return next((status for _, status in self.lines if status.available), self)
 
     @property

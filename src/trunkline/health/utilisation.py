@@ -57,9 +57,9 @@ def figure_of(report: Report, monitor: Monitor, now: float) -> float | Reason | 
 def stated_load(reports: Iterable[Report], monitors: Mapping[str, Monitor], now: float) -> StatedLoad:
     """The load of an address, from the reports that count on its tasks.
 
-    - Of several locations the median counts, so that one outlier changes little.
-    - Of the IP addresses of a flattened host the mean counts, because they share its clients.
-    - Of several monitors or ports the highest figure counts, because the fullest service limits the server.
+    - Several locations are combined by their median, so that one outlier changes little.
+    - The IP addresses of a flattened host are combined by their mean, because they share its clients.
+    - Several monitors or ports are combined by their maximum, because the fullest service limits the server.
     """
     by_task: dict[Task, list[float]] = {}
     ignored: dict[str, Reason] = {}
@@ -73,7 +73,8 @@ def stated_load(reports: Iterable[Report], monitors: Mapping[str, Monitor], now:
     by_service: dict[tuple[str, int | None], list[float]] = {}
     for task, figures in by_task.items():
         by_service.setdefault((task.monitor, task.port), []).append(median(figures))
-    return StatedLoad(max(map(fmean, by_service.values()), default=None), ignored)
+    service_utilisations = map(fmean, by_service.values())
+    return StatedLoad(max(service_utilisations, default=None), ignored)
 
 
 def _why_ignored(report: Report, monitor: Monitor, cause: Reason) -> Reason:

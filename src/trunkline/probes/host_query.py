@@ -97,7 +97,8 @@ class HostResolver:
         resolvers = sorted(all_resolvers, key=lambda resolver: resolver != self._last_working)  # the last working first
         errors: dict[ResolverAddress, LookupFailed] = {}
         for resolver in islice(cycle(resolvers), ATTEMPTS):
-            if resolver in errors and not isinstance(errors[resolver], _NoResponse):
+            has_sent_error = resolver in errors and not isinstance(errors[resolver], _NoResponse)
+            if has_sent_error:
                 continue
             try:
                 response = await _ask(resolver, question)
@@ -174,12 +175,13 @@ def read_response(wire: bytes, question: Question) -> HostResponse:
     if rcode not in (Rcode.NOERROR, Rcode.NXDOMAIN):
         raise LookupFailed(Reason("resolver_error", rcode=dns.rcode.to_text(rcode)))
     asked = _wire_question(question.host)
-    if response.flags & _QR_AND_OPCODE != dns.flags.QR or response.questions != [asked]:
+    is_response_to_query = response.flags & _QR_AND_OPCODE == dns.flags.QR
+    if not is_response_to_query or response.questions != [asked]:
         raise _NoResponse(Reason("invalid_dns_response", cause=Reason("response_to_other_question")))
 
     last_name, cnames = _follow_cnames(wire, response, asked.name)
     canonical_name = _name_as_text(last_name) if cnames else ""
-    ignores_subnet = bool(question.subnet) and not (opt and _has_scope(opt.data))
+    ignores_subnet = bool(question.subnet) and (opt is None or not _has_scope(opt.data))
     records = [record for record in response.answer if record.name == last_name and record.has_type(asked.type)]
     if records:
         if rcode == Rcode.NXDOMAIN:
@@ -190,7 +192,9 @@ def read_response(wire: bytes, question: Question) -> HostResponse:
             tuple(ips[:MAX_IPS]), ttl, exists=True, canonical_name=canonical_name, ignores_subnet=ignores_subnet
         )
 
-    is_final = response.flags & dns.flags.RA or (response.flags & dns.flags.AA and not cnames)
+    is_recursive = response.flags & dns.flags.RA
+    is_authoritative = response.flags & dns.flags.AA
+    is_final = is_recursive or (is_authoritative and not cnames)
     if not is_final:  # a referral, or a CNAME that was not followed
         raise LookupFailed(Reason("resolver_without_recursion"))
     return HostResponse(

@@ -111,7 +111,8 @@ class LookupScheduler:
         while True:
             job = await self._due.get()
             if not job.is_removed:
-                await asyncio.wait({group.create_task(self._run_job(job))}, timeout=SLOW_LOOKUP)
+                lookup = group.create_task(self._run_job(job))
+                await asyncio.wait({lookup}, timeout=SLOW_LOOKUP)
 
     async def _run_job(self, job: _Job) -> None:
         lookup = await self._look_up(job)
@@ -159,7 +160,8 @@ class LookupScheduler:
 def _is_counted_down(earlier_ttl: int, ttl: int) -> bool:
     """Whether `ttl` is just `earlier_ttl` counted down by MAX_PERIOD. Both responses then come from the same entry in
     the resolver's cache, so `ttl` says nothing new about the whole TTL."""
-    return earlier_ttl > MAX_PERIOD and abs(earlier_ttl - MAX_PERIOD - ttl) <= TTL_TOLERANCE
+    expected_ttl = earlier_ttl - MAX_PERIOD
+    return expected_ttl > 0 and abs(expected_ttl - ttl) <= TTL_TOLERANCE
 
 
 def period_after(response: HostResponse, recent_ttls: Collection[int]) -> float:

@@ -21,7 +21,8 @@ async def converse(request: TcpRequest, target: Target, limit: TimeLimit, second
 
     Raises TimeoutError if there is no connection in time, and OSError if it fails before any data arrive.
     """
-    if not (request.send or request.read or request.quit or request.tls):
+    has_conversation = request.send or request.read or request.quit or request.tls
+    if not has_conversation:
         async with limit:
             return await transports.connect(target)
     deadline = monotonic() + seconds
@@ -76,7 +77,8 @@ class _Conversation:
             if not self._received:
                 self._latency = monotonic() - self._began
             self._received = (self._received + data)[: request.read]
-            if await run_search(request.enough, self._received, request.pattern_size * len(self._received)):
+            search_cost = request.pattern_size * len(self._received)
+            if await run_search(request.enough, self._received, search_cost):
                 return
 
     async def end(self, seconds: float) -> None:

@@ -1,12 +1,13 @@
 """The messages in which nodes exchange their query counts, and the agreed demand of spill-over.
 
-A node says what it has, and gets only what is newer, also of third nodes. Ages stand in place of times, so the clocks
-of the nodes need not agree.
+A node says what it has, and gets only what is newer, including the counts of third nodes. Messages contain ages instead
+of times, so the clocks of the nodes need not agree.
 """
 
 from __future__ import annotations
 
 import asyncio
+import math
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Annotated
@@ -87,7 +88,7 @@ DEMAND_NEWS = TypeAdapter(DemandNews)
 
 
 def known_demand(node: Node) -> KnownDemand:
-    """What this node has."""
+    """Which readings and which agreed demand this node has."""
     now = node.queries.clock()
     ages = {name: now - reading.taken_at for name, reading in node.queries.readings.items()}
     return KnownDemand(ages, node.agreement.newest.version)
@@ -102,7 +103,7 @@ async def wait_for_news(node: Node, known: KnownDemand, known_at: float, within:
 
 
 async def news_for(node: Node, known: KnownDemand, known_at: float) -> DemandNews:
-    """What another node lacks, which had `known` at the monotonic time `known_at`."""
+    """The news for another node. `known` is what that node had at the monotonic time `known_at`."""
     return await compose_news(node, _newer_readings(node, known, known_at), known.version)
 
 
@@ -134,7 +135,8 @@ def _newer_readings(node: Node, known: KnownDemand, known_at: float) -> list[Rea
     now = node.queries.clock()
     newer = []
     for name, reading in node.queries.readings.items():
-        is_lacking = name not in known.ages or reading.taken_at > known_at - known.ages[name] + MIN_AGE_DIFFERENCE
+        known_reading_at = known_at - known.ages.get(name, math.inf)
+        is_lacking = reading.taken_at > known_reading_at + MIN_AGE_DIFFERENCE
         if is_lacking and reading.weight(now):
             newer.append(reading)
     return newer

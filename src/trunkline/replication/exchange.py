@@ -183,7 +183,8 @@ class Exchange:
         if not readings and self._node.agreement.newest.version <= self._others_version:
             await next_news.wait()
             return
-        known = await self._other.send_demand(await compose_news(self._node, readings, self._others_version))
+        news = await compose_news(self._node, readings, self._others_version)
+        known = await self._other.send_demand(news)
         self._sent_reading = reading
         self._others_version = known.version
         await asyncio.sleep(DEMAND_INTERVAL)

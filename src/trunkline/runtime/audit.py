@@ -1,4 +1,4 @@
-"""The audit log: one JSON line for each change and each sign-in, also if it is refused.
+"""The audit log: one JSON line for each change and each sign-in, even if it is refused.
 
 Several layers know a part of a line: the API knows the client, and `submit` the objects. So each layer calls `audited`,
 and the outermost call writes the line.
@@ -68,7 +68,8 @@ class Entry:
         self.message, _ = reason.parts
 
     def note_error(self, error: BaseException) -> None:
-        """Sets the outcome that an exception stands for. The text of an unexpected one may contain secrets."""
+        """Sets the outcome that an exception stands for. An unexpected exception is named only by its type, because its
+        text may contain secrets."""
         if isinstance(error, StoreUnreadable | NotReady):
             self.end_with("failed", reason_of(error))
         elif isinstance(error, DocumentError) and error.problems:
@@ -115,13 +116,14 @@ def _shortened(value: object) -> object:
 AUDIT_LOG = AuditLog()
 
 _open_entries: ContextVar[list[Entry] | None] = ContextVar("open audit entries", default=None)
-"""Has the entry that is being filled in. It is a list, so that tasks which inherit it find it empty afterwards."""
+"""Holds the entry that is being filled in. The entry is in a list that is emptied when the line is written, so that
+tasks which have inherited the variable do not use a finished entry."""
 
 
 @contextmanager
 def audited(event: Event = "change") -> Iterator[Entry]:
     """Yields the entry of the enclosing block, if there is one. Otherwise it yields a new entry, and writes it at the
-    end, with the outcome of the block. A successful step without a user, such as the start of a sign-in, is no event.
+    end, with the outcome of the block. A successful step without a user, such as the start of a sign-in, is not logged.
     """
     if enclosing := _open_entries.get():
         yield enclosing[0]

@@ -52,11 +52,12 @@ class AssumedChecks:
         return cls(config, resolutions, node.place, node.health.verdicts, node.health.reports, time.time())
 
     def failed(self, name: str) -> Verdicts:
-        """The verdicts on an address that all locations find down."""
-        return dict.fromkeys(tasks_of(self.config.addresses[name], self.config, self.resolutions), ASSUMED_FAILURE)
+        """The verdicts on an address if all locations find it down."""
+        tasks = tasks_of(self.config.addresses[name], self.config, self.resolutions)
+        return dict.fromkeys(tasks, ASSUMED_FAILURE)
 
     def cut(self, name: str, lines: Iterable[str]) -> Cut:
-        """The checks of an address that the locations on these lines find down."""
+        """The checks of an address if the locations on these lines find it down."""
         cut_lines = dict.fromkeys(lines)
         checked_lines: set[str] = set()
         verdicts = {}
@@ -64,10 +65,11 @@ class AssumedChecks:
         for task, expectation in self._expectations(name).items():
             by_location = dict(self.reports.get(task, {}))
             for location in expectation.places:
-                if own_lines := cut_lines.keys() & {DEFAULT, *lines_of_location(location, self.config)}:
+                location_lines = {DEFAULT, *lines_of_location(location, self.config)}
+                if cut_location_lines := cut_lines.keys() & location_lines:
                     reason = ASSUMED_FAILURE.reason
                     by_location[location] = Report(task, location, TaskState.ALERT, reason, since=self.now, expires=inf)
-                    checked_lines |= own_lines
+                    checked_lines |= cut_location_lines
             previous = self.verdicts.get(task, UNKNOWN)
             verdicts[task] = expectation.verdict(list(by_location.values()), previous, self.now)
             reports[task] = by_location

@@ -247,9 +247,10 @@ def _addresses(
         status = statuses[ref.address]
         is_chosen = ref.address in chosen_names
         reason = status.reason
-        if status.available and not is_chosen and (pool_name, ref.address) in decision.not_chosen:
+        is_passed_over = status.available and not is_chosen
+        if is_passed_over and (pool_name, ref.address) in decision.not_chosen:
             reason = decision.not_chosen[pool_name, ref.address]
-        elif chosen and not is_chosen and status.available and decision.is_spilled:
+        elif is_passed_over and chosen and decision.is_spilled:
             reason = NO_SHARE
         elif chosen and not is_chosen:
             first = _comes_first(ref.address, chosen_names, order)

@@ -35,7 +35,7 @@ from trunkline.runtime.destinations import Destinations
 ADDRESS_TYPES = (RdataType.A, RdataType.AAAA)
 
 CANNOT_SEND = (errno.ENETUNREACH, errno.EADDRNOTAVAIL, errno.EAFNOSUPPORT, errno.EACCES)
-"""Errors that are no fault of the server, such as on a machine without IPv6."""
+"""Errors that are not the server's fault, such as on a machine without IPv6."""
 
 SERVER_FAILS = ("nameserver_silent", "nameserver_not_authoritative")
 """The codes of the reasons for a name server that was queried, and has not answered for the zone."""
@@ -82,14 +82,16 @@ async def observe_delegation(config: Config, zone: Zone, lookup: parent_zone.Loo
 async def delegated_elsewhere(zone: Zone, lookup: parent_zone.Lookup) -> tuple[str, ...]:
     """The name servers that the parent delegates to, if none of them is in the zone's own NS records. Otherwise the
     result is empty."""
-    delegated = (await _query_parent(zone, keys=None, lookup=lookup)).nameservers
+    at_parent = await _query_parent(zone, keys=None, lookup=lookup)
+    delegated = at_parent.nameservers
     return tuple(sorted(delegated)) if delegated.isdisjoint(listed_nameservers(zone)) else ()
 
 
 async def _query_all(config: Config, zone: Zone, lookup: parent_zone.Lookup) -> tuple[_AtParent, Sequence[NameServer]]:
     at_parent = await _query_parent(zone, parent_zone.keys_in_use(config, zone), lookup)
     server_names = sorted({*at_parent.nameservers, *listed_nameservers(zone)})
-    return at_parent, await asyncio.gather(*(_check_server(zone, server, lookup) for server in server_names))
+    servers = await asyncio.gather(*(_check_server(zone, server, lookup) for server in server_names))
+    return at_parent, servers
 
 
 def _judge(zone: Zone, at_parent: _AtParent, servers: Sequence[NameServer]) -> Observation:
@@ -103,9 +105,9 @@ def _judge(zone: Zone, at_parent: _AtParent, servers: Sequence[NameServer]) -> O
     reason = several(all_reasons) if all_reasons else _without_faults(zone_ns, servers)
 
     own_servers = set(zone_ns).difference(zone.move.nameservers if zone.move else ())
-    is_served_here = not own_servers.isdisjoint(at_parent.nameservers)  # otherwise the DS records are for other keys
-    breaking = ("parent_without_ns", *DS_FAULTS) if is_served_here else ("parent_without_ns",)
-    faults = [Fault(BROKEN if problem.code in breaking else FAULTY, problem) for problem in problems]
+    is_served_here = bool(own_servers & at_parent.nameservers)  # otherwise the DS records are for other keys
+    breaking_codes = ("parent_without_ns", *DS_FAULTS) if is_served_here else ("parent_without_ns",)
+    faults = [Fault(BROKEN if problem.code in breaking_codes else FAULTY, problem) for problem in problems]
     delegated_servers = [server for server in servers if server.name in at_parent.nameservers]
     if delegated_servers and all(map(_fails_at_all_addresses, delegated_servers)):
         faults.append(Fault(BROKEN, Reason("no_nameserver_answers")))
@@ -163,7 +165,7 @@ def _glue_problems(zone: Zone, delegated: frozenset[str], response: dns.message.
 
     Glue that lacks some of the addresses does no harm, because resolvers get them from the zone.
     """
-    if response.answer:  # no referral: this server hosts the zone too
+    if response.answer:  # not a referral: this server hosts the zone too
         return []
     problems = []
     for server in sorted(delegated):
@@ -231,7 +233,9 @@ async def _check_server(zone: Zone, server: str, lookup: parent_zone.Lookup) -> 
 async def addresses_of_server(zone: Zone, server: str, lookup: parent_zone.Lookup) -> tuple[str, ...]:
     """The addresses of a name server. Addresses in the zone itself are preferred: resolvers get them as glue."""
     name = dns.name.from_text(server)
-    return _addresses_in_zone(zone, name) or tuple(str(ip_address(text)) for text in await lookup.addresses(name))
+    if in_zone := _addresses_in_zone(zone, name):
+        return in_zone
+    return tuple(str(ip_address(text)) for text in await lookup.addresses(name))
 
 
 def _addresses_in_zone(zone: Zone, name: dns.name.Name) -> tuple[str, ...]:

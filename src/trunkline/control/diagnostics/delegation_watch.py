@@ -71,7 +71,8 @@ class DelegationWatch(Loop):
         if due_zones or ended:
             self._node.send_status()  # open pages read the new result
             return Outcome(findings=findings, due_in=SAVE_DELAY)
-        return Outcome(findings=findings, due_in=min(due_times.values()) - now.wall if due_times else None)
+        due_in = min(due_times.values()) - now.wall if due_times else None
+        return Outcome(findings=findings, due_in=due_in)
 
     async def _resume(self) -> Outcome:
         """Reports the problems that the previous process knew."""
@@ -120,6 +121,7 @@ class DelegationWatch(Loop):
 
 
 def _checked_fields(zone: Zone) -> Sequence[object]:
+    """The parts of a zone whose change makes a new check due at once."""
     return zone.parent_server, zone.dnssec, listed_nameservers(zone)
 
 

@@ -12,6 +12,7 @@ from trunkline.documents.host import Alias, Host
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 from trunkline.results.hosts import ResolvedHost
+from trunkline.steering.choice import Choice
 from trunkline.steering.flatten import flatten, flattened_addresses
 
 NO_IPS = Reason("host_gives_no_ips")
@@ -35,12 +36,16 @@ def without_empty_hosts(state: DecisionState, decision: Decision, client_lines: 
     choice = flatten(decision.choice, hosts, client_lines, state.availability)
     if not choice.pools:
         return decision
-    remaining = {(pool.name, address.name) for pool in choice.pools for address in pool.addresses}
-    remaining |= {("", pool.name) for pool in choice.pools}  # the key of a pool in MemberReasons
-    chosen = {(pool.name, address.name) for pool in decision.choice.pools for address in pool.addresses}
-    chosen |= {("", pool.name) for pool in decision.choice.pools}
-    removal_reasons = dict.fromkeys(chosen - remaining, NO_IPS)
+    removed_members = _member_keys(decision.choice) - _member_keys(choice)
+    removal_reasons = dict.fromkeys(removed_members, NO_IPS)
     return replace(decision, choice=choice, not_chosen=decision.not_chosen | removal_reasons)
+
+
+def _member_keys(choice: Choice) -> set[tuple[str, str]]:
+    """The chosen addresses and pools, as the keys that they have in MemberReasons."""
+    address_keys = {(pool.name, address.name) for pool in choice.pools for address in pool.addresses}
+    pool_keys = {("", pool.name) for pool in choice.pools}
+    return address_keys | pool_keys
 
 
 def lookups_behind(

@@ -180,7 +180,8 @@ def judge(ds_sets: Sequence[dns.rdataset.Rdataset], keys: ZoneKeys | None) -> tu
     """
     if keys is None:
         has_ds = any(ds_sets)
-        return not has_ds, Reason("parent_with_ds" if has_ds else "parent_without_ds")
+        is_accepted = not has_ds
+        return is_accepted, Reason("parent_with_ds" if has_ds else "parent_without_ds")
     for ds_set in ds_sets:
         if ds_set and not any(fits(keys, rdata) for rdata in ds_set):
             return False, Reason("parent_with_other_ds", name=keys.name)

@@ -67,7 +67,8 @@ async def simulate(node: Node, failing: Failing) -> Simulation:
     brake = node.publisher.brake_refusal
     result = await asyncio.to_thread(_simulate, published, verdicts, names, held, counted, cut_verdicts, brake, ranker)
     unchecked = {name: cut.unchecked_lines for name, cut in cut_checks.items() if cut.unchecked_lines}
-    return replace(result, unchecked_for={name: lines for name, lines in unchecked.items() if name not in names})
+    unchecked_for = {name: lines for name, lines in unchecked.items() if name not in names}
+    return replace(result, unchecked_for=unchecked_for)
 
 
 def failing_addresses(failing: Failing, config: Config) -> tuple[str, ...]:
@@ -161,7 +162,8 @@ def _simulate(
     failed_names = [
         name for name in (*monitored_names, *cut) if name not in down_lines_by_address and _fails(after.addresses[name])
     ]
-    refusal = brake(sum(change.before != change.after for change in answers), simulated)  # shares alone do not count
+    changed_answer_count = sum(change.before != change.after for change in answers)  # shares alone do not count
+    refusal = brake(changed_answer_count, simulated)
     rankings = _new_rankings(replace(ranker, availability=after), cut) if ranker else {}
     if any(rankings.values()):
         reordered = config.changed(chain.from_iterable(rankings.values()), (), config.revision)
@@ -231,15 +233,16 @@ def _lost_lines(before: Compiled, after: Compiled, keys: Iterable[str]) -> Itera
 
 
 def _fallbacks(before: Compiled, after: Compiled, keys: Iterable[str]) -> Iterator[Fallback]:
-    """The access domains that would use a fallback rule that they do not use now, or use for fewer lines. With health
-    by line, also those with further clients that reach none of their servers."""
+    """The access domains that would newly use a fallback rule, or use it for more lines than now. With health by line,
+    they include those for which further clients would reach none of their servers."""
     for key in keys:
         old_choices = before.choices.get(key, {})
         present = {(choice.rule, choice.fallback_line) for choice in old_choices.values()}
         for view, new in after.choices.get(key, {}).items():
             if not new.lacks_server:
                 continue
-            old = old_choices.get(view_of(view, frozenset[str]().union(*old_choices)))
+            old_lines = frozenset[str]().union(*old_choices)
+            old = old_choices.get(view_of(view, old_lines))
             is_new_fallback = new.fallback_line and (new.rule, new.fallback_line) not in present
             if is_new_fallback or (old and not old.lacks_server):
                 yield Fallback(key, new.rule, new.rule_name, new.endpoints, str(new.reason), new.reason)

@@ -54,7 +54,7 @@ async def check_move(node: Node, name: str, lookup: parent_zone.Lookup, *, store
     situation = Situation(zone, zone.move, keys, observed)
     old_progress = progress_of(zone.move, keys.move, now)
     progress = advance(situation, old_progress, Timing(now, zone_ttl, rollout_seconds(config)))
-    has_new_wait = (progress.ready, progress.drained) != (old_progress.ready, old_progress.drained)
+    has_new_wait = progress.ready != old_progress.ready or progress.drained != old_progress.drained
     result = describe(situation, progress, now, is_wait_stored=stores or not has_new_wait)
     change = _store_progress(zone, keys, progress) if progress != keys.move else None
     return CheckedMove(result, change)
@@ -140,6 +140,7 @@ def _store_progress(zone: Zone, keys: ZoneKeys, progress: MoveProgress) -> Chang
     def derive(current_config: Config) -> Draft:
         current_zone = parent_zone.hosted_zone(current_config, zone.name)
         current_keys = current_config.zone_keys.get(zone.name)
+        # The check took time. Its progress is valid only for the move and the key that it has seen.
         if current_zone.move != zone.move or current_keys is None or current_keys.newest.tag != keys.newest.tag:
             raise _refusal(zone.name, Reason("keys_changed"))
         return Draft(put=[current_keys.model_copy(update={"move": progress})])

@@ -104,7 +104,8 @@ class Situation:
 
     def fits(self, ds: bytes, keys: Collection[PublicKey]) -> bool:
         """Whether a DS record belongs to one of these keys."""
-        return any(key.matches(text_to_wire(self.zone.name), ds) for key in keys)
+        origin = text_to_wire(self.zone.name)
+        return any(key.matches(origin, ds) for key in keys)
 
     def missing_ds(self, *, of_nodes: bool, of_provider: bool) -> list[bytes]:
         """The DS records that have to be added at the parent for the nodes, for the other provider, or for both.

@@ -187,7 +187,7 @@ def _silent_provider_step(situation: Situation) -> Step | None:
     the provider and the parent has no DS records, because no keys are needed from the provider then."""
     if situation.is_inward and not situation.ds_records:
         return None
-    for name, cause in situation.observed.provider.silent.items():
+    for name, cause in situation.observed.provider.silent.items():  # the step names only the first
         return Step(Reason("move_provider_silent", name=name, cause=cause))
     return None
 
@@ -205,10 +205,11 @@ def _provider_fault_step(situation: Situation) -> Step | None:
 def _node_fault_step(situation: Situation) -> Step | None:
     """The step to take if a node that the zone is about to be delegated to is silent, or lacks one of the keys."""
     nodes = situation.observed.nodes
-    for name, cause in nodes.silent.items():
+    for name, cause in nodes.silent.items():  # the step names only the first
         return Step(Reason("move_node_silent", name=name, cause=cause))
     for server in nodes.answering:
-        if situation.own_key not in server.entry_keys or not situation.published_keys <= server.keys:
+        has_all_keys = situation.own_key in server.entry_keys and situation.published_keys <= server.keys
+        if not has_all_keys:
             return Step(Reason("move_node_differs", name=server.name))
     return None
 

@@ -79,8 +79,8 @@ async def identify(provider: Provider, code: str, verifier: str, redirect_uri: s
     tokens = await provider.exchange(description, code, verifier, redirect_uri)
     keys = await provider.keys(description)
     claims = verify(tokens["id_token"], keys, settings, _nonce(verifier), time.time())
-    is_complete = groups_in(claims, settings.groups_claim) is not None
-    if not (is_complete or has_too_many_groups(claims, settings.groups_claim)):
+    lacks_groups = groups_in(claims, settings.groups_claim) is None
+    if lacks_groups and not has_too_many_groups(claims, settings.groups_claim):
         user_info = await provider.user_info(description, tokens)
         if user_info.get("sub") == claims["sub"]:
             claims = {**user_info, **claims}

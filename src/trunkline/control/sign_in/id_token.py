@@ -17,13 +17,13 @@ from trunkline.errors import Unauthorized
 from trunkline.reasons.reason import Reason
 
 ALGORITHMS = ("RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512")
-"""Only signatures with a private key count. With `none` or HS256, others than the provider could make a token."""
+"""Only signatures with a private key count. With `none` or HS256, not only the provider could make a token."""
 
 CLOCK_TOLERANCE = 120
 """Seconds by which the clocks of provider and node may differ."""
 
 MAX_TIME = 2**40
-"""A later time, in seconds since the epoch, is not taken for one."""
+"""The latest time that a claim may state, in seconds since the epoch."""
 
 NAME_CLAIMS = ("preferred_username", "email", "name", "sub")
 """The first of these claims that a token has gives the user's name."""
@@ -38,7 +38,8 @@ def verify(id_token: str, keys: Sequence[JsonObject], settings: SignIn, nonce: s
         raise Unauthorized(Reason("id_token_issuer", issuer=settings.issuer, other=quoted(claims.get("iss"))))
     audience = claims.get("aud")
     audiences = audience if isinstance(audience, list) else [audience]
-    recipient = claims.get("azp", audiences[0] if len(audiences) == 1 else None)
+    only_audience = audiences[0] if len(audiences) == 1 else None
+    recipient = claims.get("azp", only_audience)  # the "authorized party"
     if settings.client_id not in audiences or recipient != settings.client_id:
         raise Unauthorized(Reason("id_token_audience", client=settings.client_id))
     if claims.get("nonce") != nonce:
@@ -111,7 +112,8 @@ def user_of(claims: JsonObject) -> User:
 def groups_in(claims: JsonObject, claim: str) -> tuple[str, ...] | None:
     """The groups that a claim lists; None if the claim is missing. `realm_access.roles` names a nested claim."""
     value: Any = claims
-    for step in [claim] if claim in claims else claim.split("."):
+    path = [claim] if claim in claims else claim.split(".")
+    for step in path:
         value = value.get(step) if isinstance(value, dict) else None
     if isinstance(value, list):
         return tuple(group for group in value if isinstance(group, str))

@@ -78,8 +78,12 @@ class Provider:
         """The tokens for an authorization code. Raises Unauthorized if the provider refuses the code."""
         settings = self.settings
         url = description["token_endpoint"]
-        form = {"grant_type": "authorization_code", "code": code, "code_verifier": verifier}
-        form["redirect_uri"] = redirect_uri
+        form = {
+            "grant_type": "authorization_code",
+            "code": code,
+            "code_verifier": verifier,
+            "redirect_uri": redirect_uri,
+        }
         methods = description.get("token_endpoint_auth_methods_supported")
         credentials = None
         if not settings.client_secret:
@@ -102,7 +106,8 @@ class Provider:
         """The claims that the provider returns only on request; none if it refuses, or has no such endpoint."""
         url = str(description.get("userinfo_endpoint"))
         access_token = str(tokens.get("access_token", ""))
-        if not (is_provider_url(url) and access_token and access_token.isascii() and access_token.isprintable()):
+        fits_in_header = access_token and access_token.isascii() and access_token.isprintable()
+        if not (is_provider_url(url) and fits_in_header):
             return {}
         status, claims = await self._request("GET", url, headers={"Authorization": f"Bearer {access_token.strip()}"})
         return claims if status == httpx.codes.OK else {}
@@ -134,8 +139,10 @@ class Provider:
     async def _require_permitted(self, host: str) -> None:
         """Raises NotReady if the start options of the node forbid an address of the host."""
         with suppress(OSError, UnicodeError):  # the request reports an unknown name, unless a proxy knows it
-            for *_, (address, *_) in await asyncio.get_running_loop().getaddrinfo(host, None):
-                if network := self.destinations.network_that_denies(str(address)):
+            address_infos = await asyncio.get_running_loop().getaddrinfo(host, None)
+            for *_, socket_address in address_infos:
+                address = str(socket_address[0])
+                if network := self.destinations.network_that_denies(address):
                     raise NotReady(Reason("provider_denied", host=host, network=str(network)))
 
 

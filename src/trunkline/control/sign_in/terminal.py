@@ -43,7 +43,8 @@ def invite(config: Config, ticket: Ticket) -> TerminalInvitation:
     """Signs a ticket. Raises NotFound if sign-in is off."""
     console_url = settings_of(config).console_urls[0]
     key = _keys(config)[0]
-    content = base64.urlsafe_b64encode(json.dumps(ticket, separators=(",", ":")).encode()).decode().rstrip("=")
+    ticket_json = json.dumps(ticket, separators=(",", ":"))
+    content = base64.urlsafe_b64encode(ticket_json.encode()).decode().rstrip("=")
     signed = f"{content}.{_signature(key, content)}"
     code = _code(key, content)
     half = CODE_LENGTH // 2
@@ -53,7 +54,7 @@ def invite(config: Config, ticket: Ticket) -> TerminalInvitation:
 def read_ticket(config: Config, signed: str, now: float, typed_code: str | None = None) -> Ticket:
     """The content of a ticket. Raises BadRequest if no node has signed it or it has expired, and Forbidden if there is
     a `typed_code` that is not the ticket's."""
-    settings_of(config)
+    settings_of(config)  # raises NotFound if sign-in is off
     content, _, signature = signed.partition(".")
     key = next((key for key in _keys(config) if _are_equal(signature, _signature(key, content))), None)
     if key is None:
@@ -61,8 +62,10 @@ def read_ticket(config: Config, signed: str, now: float, typed_code: str | None 
     ticket = Ticket(*json.loads(base64.urlsafe_b64decode(content + "==")))
     if now > ticket.created + TICKET_MINUTES * 60:
         raise BadRequest(Reason("ticket_expired", minutes=TICKET_MINUTES))
-    if typed_code is not None and not _are_equal(re.sub(r"[\s-]", "", typed_code).upper(), _code(key, content)):
-        raise Forbidden(Reason("terminal_code_wrong"))
+    if typed_code is not None:
+        typed_letters = re.sub(r"[\s-]", "", typed_code).upper()
+        if not _are_equal(typed_letters, _code(key, content)):
+            raise Forbidden(Reason("terminal_code_wrong"))
     return ticket
 
 

@@ -36,14 +36,15 @@ class ProviderWatch(Loop):
         self._next_check = -math.inf
         self._outage: Reason | None = None
         self._setup_fault: Reason | None = None
-        """It ends when a sign-in succeeds, or the settings change."""
+        """One of SETUP_FAULTS. It is cleared when a sign-in succeeds, or the settings change."""
 
     def note_sign_in(self, failure: Reason | None) -> None:
         """Takes note of the end of a real sign-in. If that contradicts the last check, the next one follows at once."""
         if failure is None or failure.code in SETUP_FAULTS:
             self._setup_fault = failure
         is_outage = failure is not None and failure.code.startswith("provider_") and failure.code not in SETUP_FAULTS
-        if is_outage != (self._outage is not None):
+        was_outage = self._outage is not None
+        if is_outage != was_outage:
             self._next_check = -math.inf
         self.due.set()
 
@@ -66,7 +67,8 @@ class ProviderWatch(Loop):
     async def _check(self, settings: SignIn) -> Reason | None:
         try:
             async with connect(settings, self._destinations) as provider:
-                await provider.keys(await provider.describe())
+                description = await provider.describe()
+                await provider.keys(description)
         except NotReady as error:
             return reason_of(error)
         return None

@@ -83,7 +83,8 @@ class NameRights:
         parent = name.removeprefix("*.")
         for foreign in self._foreign_below(parent):
             ancestors = with_parents(foreign.name)
-            sibling = ancestors[ancestors.index(parent) - 1]  # if it exists, the wildcard does not match below it
+            # The wildcard's sibling on the way to the foreign name. If it exists, the wildcard does not match below it.
+            sibling = ancestors[ancestors.index(parent) - 1]
             is_hidden = _exists(sibling, zone, self._before) and _exists(sibling, zone, self._after)
             if not is_hidden and self._is_in_zone(foreign.name, zone):
                 return foreign
@@ -108,7 +109,8 @@ class NameRights:
 
 
 def _existence(name: str, zone: Zone, config: Config) -> str:
-    """What makes a name exist: "data", or only a hosted "zone" below it, which stops no wildcard. Empty if nothing."""
+    """Why a name exists: "data" if it has records at or below it, or "zone" if only a hosted zone is there, which stops
+    no wildcard. The result is empty if the name does not exist."""
     if _exists(name, zone, config):
         return "data"
     return "zone" if any(f".{hosted}".endswith(f".{name}") for hosted in config.zones) else ""

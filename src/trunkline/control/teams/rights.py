@@ -156,7 +156,7 @@ class _Judge:
         if any(getattr(old, field) != getattr(new, field) for field in _ZONE_SETTINGS):
             yield from self._whole_zone_objections(name)
             return
-        # Static and dynamic records are compared apart, because one may hide a change of the other.
+        # Static and dynamic records are compared separately, because one may hide a change of the other.
         for contents in RECORD_FIELDS.values():
             for difference in record_differences(old, new, contents):
                 owner = to_text(difference.name)

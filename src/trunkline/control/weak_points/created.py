@@ -31,8 +31,8 @@ BASE_SECONDS = 0.5
 """The processor time that the search may add to any plan."""
 
 SECONDS_PER_DOMAIN = 0.0001
-"""The processor time that it may add for each access domain that the change affects or, if they are more, that has
-queries."""
+"""The further processor time that the search may take for each access domain. It counts those that the change affects,
+or those with queries, whichever are more."""
 
 WEAK_POINT_CODES = ("new_weak_point", "more_weak_points", "weak_points_unchecked")
 
@@ -81,7 +81,8 @@ def _warning(finding: Finding, keys: Collection[str]) -> Reason:
 
 def _find_created(before: Side, after: Side, keys: Collection[str], counted: Counted, created: list[_Created]) -> Steps:
     """Adds the new weak points to `created`. The answers before the change are searched only as far as necessary."""
-    # Without health by line, every further line or server adds a path that nothing watches. That is no news.
+    # Without health by line, every further line or server adds a path that nothing watches. That is not worth a
+    # warning.
     has_paths = before.state.compiled.config.settings.by_line
     kinds: list[FailureKind] = ["server", "path", "pool"] if has_paths else ["server", "pool"]
     new = Search(*after, NO_QUERIES)
@@ -117,10 +118,10 @@ def _created_for_domains(old: Search, new: Search) -> Iterator[_Created]:
             return False
         return _is_weaker(finding, old_tallies.get(old_group, Counter()), new_tallies[group])
 
+    old_group_of = old.groups.by_key.get
     for finding in new.findings:
         if finding.cause and finding.cause.code == "unnoticed_forced_up":  # that is the purpose of the override
             continue
-        old_group_of = old.groups.by_key.get
         keys = [key for group in finding.groups for key in group.keys if is_new(finding, old_group_of(key), group)]
         if keys:
             yield _Created(finding, keys)
@@ -141,7 +142,7 @@ def _is_weaker(finding: Finding, old: _Tally, new: _Tally) -> bool:
         return True
     if kind == "server":
         return _weak_servers(new) > _weak_servers(old)
-    return not _weak_servers(old)
+    return _weak_servers(old) == 0  # a weak path or pool is less serious than an earlier weak server
 
 
 def _weak_servers(tally: _Tally) -> int:
@@ -151,8 +152,11 @@ def _weak_servers(tally: _Tally) -> int:
 def _find_overloads(
     before: Side, after: Side, addresses: Collection[str], counted: Counted, created: list[_Created]
 ) -> Steps:
-    """Adds those of these addresses that the failure of another overloads after the change, and none did before. What
-    the change overloads by itself has a warning already."""
+    """Adds the new overloads among these addresses to `created`.
+
+    An overload is new if the failure of another server causes it after the change, and no failure did before. Addresses
+    that the change overloads without any failure are left out, because they already have a warning.
+    """
     new = Search(*after, counted, addresses)
     yield from new.steps(_queried_users(new, addresses), ["server"])
     if not any(_overloads(new.findings)):

@@ -45,7 +45,8 @@ Moves = Mapping[int, Sequence[float]]
 def steering_of(status: Status) -> Hashable:
     """A key that is equal for statuses that make an address available to the same clients."""
     by_line = tuple((line, on_line.available) for line, on_line in status.lines) if status.is_split else ()
-    return status.available, by_line, tuple((type_, steering_of(of_type)) for type_, of_type in status.types)
+    by_type = tuple((type_, steering_of(of_type)) for type_, of_type in status.types)
+    return status.available, by_line, by_type
 
 
 @dataclass(eq=False)
@@ -108,7 +109,9 @@ class Trial:
             old_parts = (self.before or self).parts(counted_lines)
             moves: defaultdict[int, list[float]] = defaultdict(lambda: [0.0] * len(counted_lines))
             for index, (old, new) in enumerate(zip(old_parts, self.parts(counted_lines), strict=True)):
-                for position in old.keys() | new.keys() if old != new else ():
+                if old == new:
+                    continue
+                for position in old.keys() | new.keys():
                     moves[position][index] = new.get(position, 0) - old.get(position, 0)
             self._moves[counted_lines] = dict(moves)
         return self._moves[counted_lines]
@@ -119,6 +122,8 @@ class Trial:
         return [classes.get(line) or classes[DEFAULT] for line in counted_lines]
 
     def _parts_of(self, classes: ClassesByView) -> dict[int, float]:
+        """The part of these clients' queries that the address at each position gets. If they all have the same choice,
+        the result is cached for that choice."""
         identities = {id(self.choices[view]) for view in classes}
         shared_choice = identities.pop() if len(identities) == 1 else None
         if shared_choice in self._parts_by_choice:
@@ -149,7 +154,7 @@ class Layout:
         """The lines whose paths to the addresses are tried."""
         policies = {example.policy, *(pool.policy for pool in self._pools)}
         self.is_ranked = any(find_policy(policy).by_time for policy in policies)
-        self.healthy = self._decide({}, None)
+        self.healthy = self._decide(statuses={}, before=None)
         """The trial without any further failure."""
 
     def trial(self, statuses: Mapping[int, Status]) -> Trial:
@@ -190,7 +195,7 @@ class Group:
 
     @cached_property
     def all_counts(self) -> list[tuple[bool, Lines, Sequence[float]]]:
-        """The entries of `counts` and `local_counts`, each with whether it is of this node only."""
+        """The entries of `counts` and `local_counts`, each preceded by whether it counts only this node."""
         totals = [(False, lines, queries) for lines, queries in self.counts.items()]
         return totals + [(True, lines, queries) for lines, queries in self.local_counts.items()]
 
@@ -242,14 +247,16 @@ class Groups:
         return self.availability.addresses[address].anywhere.available
 
     def _group_of(self, domain: AccessDomain) -> Group:
+        """The group of an access domain. The group and its layout are created if they do not exist yet."""
         refs = sorted(domain.pools, key=_pool_order)
         pool_names = [ref.pool for ref in refs]
-        contents = tuple([self._content_of(name) for name in pool_names])
+        contents = tuple([self._content_of(name) for name in pool_names])  # a list is faster than a generator
         shares = tuple([(ref.weight, ref.lines) for ref in refs])
         settings = _domain_fields(domain), shares, self._stored_order(domain, pool_names)
         stored = self.config.last_good.get(domain.key) if domain.all_down == "last_good" else None
         last_good = stored.addresses if stored else None
-        group = self.by_content.get((settings, contents, last_good))
+        group_key = settings, contents, last_good
+        group = self.by_content.get(group_key)
         if group:
             return group
 
@@ -271,7 +278,7 @@ class Groups:
             if self.config.pools[name].enabled
         }
         group = Group(self.layouts[layout_key], addresses, pools)
-        self.by_content[settings, contents, last_good] = group
+        self.by_content[group_key] = group
         return group
 
     def _content_of(self, name: str) -> _PoolContent:

@@ -26,11 +26,13 @@ Clients = frozenset[int]
 """Classes of clients, by their numbers in the line table."""
 
 Target = tuple[str, bool]
-"""The name of an address, and whether only its queries at this node are meant. They decide without spill-over."""
+"""The name of an address, and whether only its queries at this node are meant. Without spill-over, only these local
+queries count against its capacity."""
 
 
 class Gains:
-    """The queries that a failure moves without spill-over: what each address gains or loses, and of which groups."""
+    """The queries that a failure moves without spill-over: what each address gains or loses, and the groups that these
+    queries belong to."""
 
     def __init__(self) -> None:
         self.by_address: defaultdict[Target, float] = defaultdict(float)
@@ -53,7 +55,7 @@ class Gains:
 
 
 class ServerGains:
-    """What the failure of a server moves, apart for the clients of each counted line.
+    """The queries that the failure of a server moves, kept separately for the clients of each counted line.
 
     For the clients that it cuts off, a failed path is a failed server. So these gains also apply to the paths to the
     server, except for `undecided` groups: if no server is left, a failed path and a failed server have different rules.
@@ -80,8 +82,10 @@ class Overloads:
         self._limited: set[str] = set()
         """The addresses with a capacity."""
         self._spills = False
+        """Whether any access domain with queries uses spill-over."""
         self._server_gains: defaultdict[str, ServerGains] = defaultdict(ServerGains)
         self._cut_off: dict[Hashable, Clients] = {}
+        """By the `steering_of` a status: the clients to which an address with that status is unavailable."""
         self._clients_by_line: dict[Lines, list[Clients]] = {}
         self._client_sets: dict[Clients, Clients] = {}
 
@@ -120,8 +124,11 @@ class Overloads:
                             of_clients.groups[group] = None
 
     def path_gains(self, server: str, status: Status) -> tuple[Gains, list[Group]] | None:
-        """What moves if a server that has been tried gets this status, in which only some lines reach it, and the
-        groups that this leaves out. None if all groups must be decided again."""
+        """Derives the gains of a failed path from those of the failed server, which must have been tried before.
+
+        In `status`, only some lines reach the server. Returns the gains, and the groups that they do not cover. Returns
+        None if the path cuts off only a part of a counted line, because all groups must then be decided again.
+        """
         server_gains = self._server_gains[server]
         steering = steering_of(status)
         if steering not in self._cut_off:
@@ -144,8 +151,8 @@ class Overloads:
         return self._clients_by_line[lines]
 
     def after(self, statuses: Mapping[str, Status], gains: Gains) -> list[Load]:
-        """The working addresses that gain queries and exceed their capacity, the fullest first, if addresses get these
-        statuses."""
+        """The overloads if addresses get these statuses: the working addresses that gain queries and exceed their
+        capacity, the fullest first."""
         loads = self._loads(gains.by_address)
         if self._spills and any(load.used > 1 for load in loads):
             loads = self._compiled_loads(statuses)
@@ -154,7 +161,8 @@ class Overloads:
         return sorted(overloads, key=lambda load: (-load.used, load.name))
 
     def _loads(self, gains: Mapping[Target, float]) -> list[Load]:
-        """The loads without spill-over that may matter: with it, an address that is full already passes queries on."""
+        """The loads before spill-over of the addresses that gain or lose queries. If spill-over is in use, all
+        addresses with a capacity are included, because one that is already full passes queries on."""
         names = self._limited if self._spills else self._limited.intersection(name for name, _ in gains)
         before = self._distribution(names, {})
         after = self._distribution(names, gains)
@@ -171,7 +179,7 @@ class Overloads:
 
     @property
     def notes(self) -> tuple[Reason, ...]:
-        """What the counted queries cover."""
+        """Notes for users on what the counted queries cover."""
         present = self._distribution(self._limited, {})
         return present.loads(map(present.address, self._limited), ()).notes
 
@@ -197,5 +205,5 @@ def percent_before(load: Load) -> int:
 
 
 def _is_overloaded(load: Load) -> bool:
-    """Whether an address is over its capacity after the failure, and is shown with more than before."""
+    """Whether an address is over its capacity after the failure, and its rounded percentage is higher than before."""
     return load.is_over_capacity and round(100 * load.used) > max(100, percent_before(load))

@@ -28,19 +28,14 @@ def report(search: Search, rows_of_sort: int, *, is_complete: bool) -> WeakPoint
     sorts: Counter[tuple[str, str]] = Counter()
     points = []
     for finding in sorted(search.findings, key=lambda finding: (-finding.rate, -domain_count(finding))):
-        sort = finding.effect, finding.failures[0].kind if len(finding.failures) == 1 else "pair"
+        kind = finding.failures[0].kind if len(finding.failures) == 1 else "pair"
+        sort = finding.effect, kind
         sorts[sort] += 1
         if sorts[sort] <= rows_of_sort:
             points.append(_weak_point(finding, queries))
     untried = search.planned - search.tried
     notes = [] if is_complete else [Reason("search_incomplete", count=untried or None)]
-    for (effect, kind), count in sorted(sorts.items()):
-        if count > rows_of_sort:
-            failure = Reason(f"sort_{kind}")
-            left_out = count - rows_of_sort
-            notes.append(
-                Reason("weak_points_left_out", count=left_out, failure=failure, effect=Reason(f"sort_{effect}"))
-            )
+    notes += _notes_on_left_out(sorts, rows_of_sort)
     notes += _limits_of(search)
     return WeakPoints(
         revision=search.config.revision,
@@ -53,17 +48,27 @@ def report(search: Search, rows_of_sort: int, *, is_complete: bool) -> WeakPoint
     )
 
 
+def _notes_on_left_out(sorts: Mapping[tuple[str, str], int], rows_of_sort: int) -> Iterator[Reason]:
+    """A note for each effect and kind of failure that has more findings than the report lists."""
+    for (effect, kind), count in sorted(sorts.items()):
+        if count > rows_of_sort:
+            left_out = count - rows_of_sort
+            failure = Reason(f"sort_{kind}")
+            yield Reason("weak_points_left_out", count=left_out, failure=failure, effect=Reason(f"sort_{effect}"))
+
+
 def domain_count(finding: Finding) -> int:
     """The number of access domains that a finding affects."""
     return sum(len(group.keys) for group in finding.groups)
 
 
 def _limits_of(search: Search) -> Iterator[Reason]:
-    """What the search could not know."""
+    """Notes on what the search could not know."""
     counted = search.counted
     if not search.groups.by_key:
         return
-    if not any(map(any, counted.counts.values())):
+    has_queries = any(any(by_line) for by_line in counted.counts.values())
+    if not has_queries:
         yield Reason("overload_without_queries")
     else:
         yield from search.overloads.notes
@@ -106,6 +111,6 @@ def command_of(failures: Sequence[Failure]) -> str:
     words = ["trunkline", "simulate"]
     for failure in failures:
         value = f"{failure.name}:{failure.line}" if failure.line else failure.name
-        separator = "=" if value.startswith("-") else " "
+        separator = "=" if value.startswith("-") else " "  # otherwise the value would be taken for an option
         words.append(_OPTIONS[failure.kind] + separator + shell_word(value))
     return " ".join(words)

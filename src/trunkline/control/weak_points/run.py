@@ -24,12 +24,13 @@ SEARCH_TIMEOUT = 60.0
 """Seconds after which a search ends with what it has found. A search also waits this long for an earlier one."""
 
 SLICE_SECONDS = 0.02
-"""How long the search computes before it looks whether it must pause or end."""
+"""How long the search computes before it checks whether it must pause or end."""
 
 MAX_PAUSE = 2.0
 """The most seconds that the search pauses at a time while the node publishes answers."""
 
 _turns: WeakKeyDictionary[Node, asyncio.Lock] = WeakKeyDictionary()
+"""For each node, the lock that lets only one search run at a time."""
 
 
 async def _never() -> bool:
@@ -70,7 +71,7 @@ async def find_weak_points(
 
 
 def advance(steps: Steps, seconds: float, clock: Callable[[], float] = time.monotonic) -> bool:
-    """Takes steps for about that long. Returns whether there are no more."""
+    """Takes steps for about `seconds`. Returns True if the steps ran out before the time did."""
     end = clock() + seconds
     return all(clock() < end for _ in steps)
 
@@ -78,7 +79,7 @@ def advance(steps: Steps, seconds: float, clock: Callable[[], float] = time.mono
 async def _new_search(node: Node) -> Search:
     state = node.published
     checks = AssumedChecks.of(node, state.compiled.config, state.availability.resolutions)
-    checks = replace(checks, verdicts=dict(checks.verdicts))
+    checks = replace(checks, verdicts=dict(checks.verdicts))  # a copy, because health changes during the search
     if held := node.publisher.held:
         state = await asyncio.to_thread(_with_brake_released, state, checks, [*held.statuses])
     counted = await asyncio.to_thread(node.queries.read)
@@ -86,7 +87,7 @@ async def _new_search(node: Node) -> Search:
 
 
 def _with_brake_released(state: EngineState, checks: AssumedChecks, held: Collection[str]) -> EngineState:
-    """The answers without the brake, from which `simulate` starts too."""
+    """The answers as they would be without the brake. `simulate` starts from the same answers."""
     config = state.compiled.config
     names = [name for name in held if name in config.addresses]
     availability = state.availability.with_new_verdicts(config, checks.verdicts, names)

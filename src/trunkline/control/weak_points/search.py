@@ -50,14 +50,17 @@ class Finding:
 
 
 class _Loss(NamedTuple):
-    """A failure of these addresses leaves a group without a server on these lines, or on all if there are none."""
+    """A failure of these addresses leaves a group without a server on these lines. No `lines` means all lines."""
 
     addresses: frozenset[str]
     lines: frozenset[str]
 
     def includes(self, other: _Loss) -> bool:
         """Whether `other` says nothing new: it needs these addresses too, and affects no further clients."""
-        return self.addresses <= other.addresses and (not self.lines or frozenset() < other.lines <= self.lines)
+        if not self.addresses <= other.addresses:
+            return False
+        affects_all_lines = not self.lines
+        return affects_all_lines or (bool(other.lines) and other.lines <= self.lines)
 
 
 class Search:
@@ -77,17 +80,19 @@ class Search:
         self.planned = 0
         """The number of failures to try; 0 until the access domains are sorted into groups."""
         checked_lines = [line for line, _ in location_lines(self.config)] if self.config.settings.by_line else []
-        self.groups = Groups(
-            self.config, state.availability, state.compiler.table, frozenset(main_lines(checked_lines))
-        )
+        path_lines = frozenset(main_lines(checked_lines))
+        self.groups = Groups(self.config, state.availability, state.compiler.table, path_lines)
         self.overloads = Overloads(state, counted, self._addresses)
         self._state = state
         self._checks = checks
         self._groups_of: defaultdict[str, list[Group]] = defaultdict(list)
+        """For each address, the groups that use it."""
         self._pool_users: defaultdict[frozenset[str], list[Group]] = defaultdict(list)
+        """For the addresses of each pool, the groups that use such a pool."""
         self._pool_members: dict[str, frozenset[str]] = {}
         self._losses: defaultdict[Group, list[_Loss]] = defaultdict(list)
         self._overloaded_by: dict[Failure, set[str]] = {}
+        """The addresses that each single failure overloads. They are not reported again for a pair."""
         self._statuses: dict[tuple[str, tuple[str, ...]], Status] = {}
         self._buckets_of_address: dict[str, Buckets] = {}
         self._trials: dict[Hashable, Trial] = {}
@@ -110,9 +115,10 @@ class Search:
             if failure.kind == "server":
                 self._tried_servers.add(failure.name)
             self.tried += 1
-        for pair in sorted(combinations(singles, 2), key=_simplest_first) if pairs else ():
-            yield from self._try(pair)
-            self.tried += 1
+        if pairs:
+            for pair in sorted(combinations(singles, 2), key=_simplest_first):
+                yield from self._try(pair)
+                self.tried += 1
 
     def _sort_into_groups(self, keys: Iterable[str]) -> Steps:
         choices = self._state.compiled.choices
@@ -134,23 +140,38 @@ class Search:
             yield
 
     def _single_failures(self, kinds: Collection[FailureKind]) -> Iterator[Failure]:
-        """Pools with the same addresses are one failure, and a pool with one address is that server."""
+        """The failures of these kinds: first those of servers, then of paths, then of pools."""
         servers = sorted(name for name in self._groups_of if name in self._addresses)
         if "server" in kinds:
             yield from (Failure("server", name) for name in servers)
-        for name in servers if "path" in kinds else ():
-            if not self._status(name).available:  # otherwise not even the failure of the server is noticed
-                layouts = {group.layout for group in self._groups_of[name]}
-                lines = frozenset[str]().union(*(layout.path_lines for layout in layouts))
-                yield from (Failure("path", name, line) for line in sorted(lines))
-        for members in sorted(self._pool_users, key=len) if "pool" in kinds else ():
-            if len(members) > 1 or (members and "server" not in kinds):
-                name = self._pool_users[members][0].pools[members]
+        if "path" in kinds:
+            yield from self._path_failures(servers)
+        if "pool" in kinds:
+            yield from self._pool_failures(are_servers_tried="server" in kinds)
+
+    def _path_failures(self, servers: Iterable[str]) -> Iterator[Failure]:
+        """The failures of the paths to these servers, except to those whose own failure would go unnoticed."""
+        for name in servers:
+            status_if_failed = self._status(name)
+            if status_if_failed.available:
+                continue
+            layouts = {group.layout for group in self._groups_of[name]}
+            lines = frozenset[str]().union(*(layout.path_lines for layout in layouts))
+            yield from (Failure("path", name, line) for line in sorted(lines))
+
+    def _pool_failures(self, *, are_servers_tried: bool) -> Iterator[Failure]:
+        """The failures of pools. Pools with the same addresses count once, and a pool with one address counts as that
+        server."""
+        min_members = 2 if are_servers_tried else 1
+        for members in sorted(self._pool_users, key=len):
+            if len(members) >= min_members:
+                first_user = self._pool_users[members][0]
+                name = first_user.pools[members]
                 self._pool_members[name] = members
                 yield Failure("pool", name)
 
     def _status(self, name: str, cut_lines: tuple[str, ...] = ()) -> Status:
-        """The status of an address that these lines cannot reach, or that has failed if there are none."""
+        """The status of an address if these lines cannot reach it. Without `cut_lines`, the server itself fails."""
         if (name, cut_lines) not in self._statuses:
             verdicts = self._checks.cut(name, cut_lines).verdicts if cut_lines else self._checks.failed(name)
             address = self.config.addresses[name]
@@ -164,7 +185,7 @@ class Search:
             if failure.line:
                 cut_lines[failure.name] = (*cut_lines.get(failure.name, ()), failure.line)
         for failure in failures:
-            if not failure.line:
+            if not failure.line:  # the failure of a whole server replaces those of the paths to it
                 names = self._pool_members[failure.name] if failure.kind == "pool" else [failure.name]
                 cut_lines |= dict.fromkeys(sorted(names), ())
         statuses = {name: self._status(name, lines) for name, lines in cut_lines.items()}
@@ -172,6 +193,7 @@ class Search:
         return {name: status for name, status in statuses.items() if not status.steers_as(present[name])}
 
     def _try(self, failures: tuple[Failure, ...]) -> Steps:
+        """Lets one failure, or a pair, happen, and notes the findings."""
         failure = failures[0]
         is_single = len(failures) == 1
         # For the clients that it cuts off, a failed path is a failed server. So they lose no more than with the server.
@@ -190,8 +212,9 @@ class Search:
             return
         addresses = tuple(statuses)
         is_split = is_known_path and statuses[failure.name].is_split
-        if is_split and (known := self.overloads.path_gains(failure.name, statuses[failure.name])):
-            gains, undecided_groups = known
+        known_gains = self.overloads.path_gains(failure.name, statuses[failure.name]) if is_split else None
+        if known_gains:
+            gains, undecided_groups = known_gains
             buckets = _into_buckets((group for group in undecided_groups if group.counts), addresses)
         else:
             gains = Gains()
@@ -230,7 +253,10 @@ class Search:
         return _into_buckets(groups, addresses)
 
     def _judged_groups(self, failures: Sequence[Failure]) -> dict[Group, None]:
-        """The groups that use what fails. For others, the failure of a pool is that of several unrelated servers."""
+        """The groups that use a failing server or pool.
+
+        A group that only shares addresses with a failing pool is left out: for it, several unrelated servers fail.
+        """
         groups: dict[Group, None] = {}
         for failure in failures:
             is_pool = failure.kind == "pool"
@@ -256,7 +282,8 @@ class Search:
                     queries += _queries_from(group, trial, trial.lost_views)
         if losses:
             line_sets = {loss.lines for loss in losses.values()}
-            lines = frozenset[str]().union(*line_sets) if all(line_sets) else frozenset()
+            affects_all_lines = frozenset() in line_sets
+            lines = frozenset[str]() if affects_all_lines else frozenset[str]().union(*line_sets)
             self.findings.append(Finding("no_server", failures, [*losses], self.counted.rate(queries), lines))
 
     def _is_known(self, group: Group, loss: _Loss) -> bool:
@@ -277,7 +304,9 @@ class Search:
     def _groups_that_spill_to(self, names: Iterable[str]) -> Iterator[Group]:
         """The groups for which spill-over gives one of these addresses a share now."""
         compiled = self._state.compiled
-        for name in names if compiled.spill.spilling else ():
+        if not compiled.spill.spilling:
+            return
+        for name in names:
             for group in self._groups_of[name]:
                 choices = compiled.choices[group.keys[0]].values()
                 shares = (share for choice in choices if choice.spill for share in choice.spill.shares)
@@ -295,10 +324,12 @@ class Search:
             views = layout.healthy.views_served_by(position)
             if failure.line:
                 views = [view for view in views if failure.line in view]
+                # A policy that ranks by response time avoids the failed path, if a location on that line measures it.
                 is_reordered = layout.is_ranked and not self._checks.cut(name, [failure.line]).unchecked_lines
                 if not views or is_reordered:
                     continue
-                groups = [group for group in groups if not self._is_known(group, _Loss(frozenset([name]), frozenset()))]
+                loss_on_all_lines = _Loss(addresses=frozenset([name]), lines=frozenset())
+                groups = [group for group in groups if not self._is_known(group, loss_on_all_lines)]
             affected_groups += groups
             queries += sum(_queries_to(group, position, views) for group in groups)
         if affected_groups:
@@ -319,6 +350,7 @@ class Search:
 
 
 def _simplest_first(pair: Sequence[Failure]) -> int:
+    """A sort key that puts pairs of servers before pairs with a path or a pool."""
     return sum(failure.kind != "server" for failure in pair)
 
 
