@@ -19,25 +19,23 @@ from __future__ import annotations
 import asyncio
 import platform
 import time
-from collections.abc import AsyncIterator, Awaitable, Callable, Collection, Iterable, Mapping, Sequence, Set
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping, Sequence, Set
 from contextlib import asynccontextmanager
 from functools import partial
 from pathlib import Path
 
 from trunkline.alerts.attempt import Send, send
-from trunkline.alerts.compose import Situation
 from trunkline.alerts.delivery import Delivery
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.staged import applies_later
 from trunkline.engine import Engine
 from trunkline.errors import NotFound, NotReady, Problem, StoreUnreadable
-from trunkline.health.address_status import tasks_of
-from trunkline.health.by_line import lines_of_location
 from trunkline.health.observation import Report
 from trunkline.line_tables.tables import LineTables
 from trunkline.lines.table import LineTable
 from trunkline.node.agreed_demand import Agreement
+from trunkline.node.alert_situation import live_situation
 from trunkline.node.change_feed import ChangeFeed
 from trunkline.node.documents_file import DOCUMENTS, DocumentsFile
 from trunkline.node.event_log import EventLog
@@ -83,15 +81,11 @@ from trunkline.probes.prober import Prober
 from trunkline.probes.scheduler import MAX_CONCURRENT_CHECKS
 from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason, several
-from trunkline.results.checks import TaskState
 from trunkline.results.logs import DeliveryResult
 from trunkline.runtime.destinations import DEFAULT, Destinations
 from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import restart_on_error
-from trunkline.snapshot.incidents import find_effects
-from trunkline.snapshot.moved_load import MovedLoad, moved_load
 from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity
-from trunkline.snapshot.server_problems import critical_addresses
 from trunkline.store.contract import Edit, Store
 from trunkline.store.watch import Notifier
 
@@ -251,13 +245,7 @@ class Node:
         self._delivery = Delivery(self._note_delivered, send=send_alert)
         """Sends alerts, and repeats failed attempts."""
         name = platform.node() if place == "here" else place
-        situation = Situation(
-            effects=self._effects,
-            overloads=self.overload.overloads,
-            is_reached=self._is_reached,
-            moved_load=self._moved_load,
-            critical_addresses=self._critical_addresses,
-        )
+        situation = live_situation(self.publisher, self.health, self.hosts, self.queries, self.overload)
         self._event_log = EventLog(self._delivery, lambda: self.config, self.problems, node=name, situation=situation)
         """Turns changes of health, answers and problems into alerts and log entries."""
         self._event_log.on_flapping = self._addresses_changed
@@ -639,31 +627,6 @@ class Node:
 
     def _log_update(self, update: EngineUpdate) -> None:
         self._event_log.take(update)
-
-    def _effects(self, addresses: Collection[str]) -> Mapping[str, Reason]:
-        published = self.publisher.published
-        return find_effects(published.compiled, published.availability, addresses)
-
-    def _critical_addresses(self) -> Set[str]:
-        published = self.publisher.published
-        return critical_addresses(published.outages, published.incidents)
-
-    def _moved_load(self, failed: Collection[str]) -> MovedLoad:
-        published = self.publisher.published
-        counted = self.queries.read()
-        table = published.compiler.table
-        return moved_load(counted.counts, counted.seconds, published.compiled, published.availability, table, failed)
-
-    def _is_reached(self, name: str, line: str) -> bool:
-        """Whether a location on the line has a current, successful result for the address."""
-        config = self.publisher.compiled.config
-        if name not in config.addresses:
-            return False
-        for task in tasks_of(config.addresses[name], config, self.hosts.resolutions):
-            for report, is_current in self.health.reports_on(task, time.time()):
-                if is_current and report.state is TaskState.OK and line in lines_of_location(report.place, config):
-                    return True
-        return False
 
     async def _note_delivered(self, result: DeliveryResult) -> None:
         self._event_log.delivered(result, time.time())
