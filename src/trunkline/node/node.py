@@ -30,7 +30,7 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.staged import applies_later
 from trunkline.engine import Engine
-from trunkline.errors import NotFound, NotReady, Problem, StoreUnreadable
+from trunkline.errors import NotReady, Problem
 from trunkline.health.observation import Report
 from trunkline.line_tables.tables import LineTables
 from trunkline.lines.table import LineTable
@@ -74,7 +74,8 @@ from trunkline.node.restart_state import RestartState
 from trunkline.node.series_recorder import SERIES, SeriesRecorder
 from trunkline.node.staged_documents import StagedDocuments
 from trunkline.node.state_file import HealthChange
-from trunkline.node.store_session import SYSTEM_USER, StoreSession, config_reusing
+from trunkline.node.store_follower import StoreFollower
+from trunkline.node.store_session import SYSTEM_USER, StoreSession
 from trunkline.node.write_lock import WriteLock
 from trunkline.probes.lookup_scheduler import Resolve, resolve_nothing
 from trunkline.probes.prober import Prober
@@ -83,7 +84,6 @@ from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.logs import DeliveryResult
 from trunkline.runtime.destinations import DEFAULT, Destinations
-from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import restart_on_error
 from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity
 from trunkline.store.contract import Edit, Store
@@ -140,7 +140,7 @@ class Node:
         """Wakes the tasks that wait for new documents, answers or problems."""
 
         self.documents = StoreSession(
-            open_store, DocumentsFile(saved.with_name(DOCUMENTS), self.problems), self, self.problems
+            open_store, DocumentsFile(saved.with_name(DOCUMENTS), self.problems), self.problems
         )
         """The store and its newest documents."""
         self.writing = WriteLock(self.problems)
@@ -149,8 +149,6 @@ class Node:
         """Finds the parts of these objects that nodes of older releases could not read. Replication sets it."""
         self.staged = StagedDocuments(place)
         """The documents that this node may answer with during a staged rollout."""
-        self._opened_store: Store | None = None
-        """The store as soon as it is open. `documents.store` has it only after the documents are read."""
 
         self._checks = HealthChecks(prober, place, self._report_received, checks_at_once)
         self.health = self._checks.health
@@ -192,8 +190,6 @@ class Node:
         self.token_uses = self._restart_state.token_uses
         """When each token was last used at this node."""
         self._answers_from_start = answering
-        self._saved_at_close = False
-        """The state was saved when the store closed, and need not be saved again at the end."""
         self._publishing = PublishLoop(
             self.publisher,
             self.staged,
@@ -249,6 +245,20 @@ class Node:
         self._event_log = EventLog(self._delivery, lambda: self.config, self.problems, node=name, situation=situation)
         """Turns changes of health, answers and problems into alerts and log entries."""
         self._event_log.on_flapping = self._addresses_changed
+
+        self._follower = StoreFollower(
+            self.documents,
+            self.staged,
+            self._publishing,
+            self._restart_state,
+            self.recorder,
+            self.loops,
+            self._serials,
+            self._changes,
+            place,
+        )
+        """Passes new documents on to the other parts, and saves the state before the store closes."""
+        self.documents.follower = self._follower
         self.documents.tasks = self._event_log.keep, self._run_loops_with_store
 
     def _all_loops(self) -> Sequence[Loop]:
@@ -305,7 +315,7 @@ class Node:
             finally:
                 await _cancel(following)  # `publishing` still has to publish the last writes
                 await _cancel(publishing, *background)
-                if self._owns_state_folder() and not self._saved_at_close:
+                if self._owns_state_folder() and not self._follower.saved_at_close:
                     await self._restart_state.file.flush()
         for task in (publishing, following):
             if not task.cancelled():
@@ -531,67 +541,6 @@ class Node:
     def publish_all(self) -> None:
         """Replaces the whole content of the engine."""
         self._publishing.publish_all()
-
-    # Called by StoreSession; see Follower
-
-    @property
-    def needs_store(self) -> bool:
-        """Whether this process must not start without the store, because an old process still answers."""
-        return self._publishing.needs_store
-
-    def can_answer_without_documents(self) -> bool:
-        """Begins to answer from the last snapshot; False if there is none. No health checks run in that state."""
-        return self._publishing.answer_from_disk()
-
-    async def store_opened(self, store: Store) -> None:
-        """Answers from the saved snapshot while the documents are being read, unless the store has newer documents."""
-        self._saved_at_close = False
-        self._opened_store = store
-        revision = await store.revision()
-        saved = self._restart_state.file.state
-        if saved and saved.revision > revision:
-            self._serials.lacks_writes = True
-        if self._restart_state.is_snapshot_usable(revision):
-            self._publishing.answer_from_disk()
-        if not self.ready:
-            self._publishing.reason = Reason("store_being_read")
-
-    async def documents_changed(self) -> None:
-        """Passes the newest documents on to the staged rollout, the loops and the publisher."""
-        if not self.staged.has_documents and applies_later(self.config, self.place):
-            await self._restore_answered_documents()
-        await self.staged.announce(self.config)
-        self.staged.take(self.config, self.documents.written)
-        if not self.staged.has_documents:
-            self._publishing.answer_from_disk()
-        await self._changes.notify()
-        self._serials.note_documents(self.config)
-        self.loops.wake(Trigger.DOCUMENTS)
-        self._publishing.wake()
-
-    async def before_close(self) -> None:
-        """Publishes and saves all acknowledged writes, so that the next start can answer with them at once."""
-        await self._publishing.finish()
-        if self._publishing.published:
-            self._restart_state.file.due.set()  # save even if no answer has changed, to get the latest check results
-        await self._restart_state.file.flush(always=True)
-        await self.recorder.save(always=True)
-        self._saved_at_close = True
-        self.status_changed.set()
-
-    async def _restore_answered_documents(self) -> None:
-        """Reads the documents that the last process answered from. In a staged rollout, this node keeps using them
-        while newer documents wait for other nodes."""
-        state = self._restart_state.file.state
-        store = self._opened_store
-        if not (state and store and 0 < state.revision <= self.config.revision):
-            return
-        try:
-            contents = await store.read_at(state.revision)
-        except (NotFound, StoreUnreadable) as error:
-            log.warning(f"the configuration of revision {state.revision} cannot be read: {error}")
-            return
-        self.staged.begin(await asyncio.to_thread(config_reusing, contents, self.config))
 
     async def _run_loops_with_store(self, store: Store) -> None:
         await self.loops.run(with_store=True)

@@ -59,7 +59,7 @@ class HandoverRequested(StoreUnreadable):
 
 
 class Follower(Protocol):
-    """The interface through which the session notifies the user of its documents. The node implements it."""
+    """The interface through which the session notifies the user of its documents. `StoreFollower` implements it."""
 
     @property
     def needs_store(self) -> bool:
@@ -110,9 +110,10 @@ class _UnwrittenChange:
 class StoreSession:
     """Keeps `config` up to date with the documents in the store."""
 
-    def __init__(
-        self, open_store: Callable[[], Awaitable[Store]], saved: DocumentsFile, follower: Follower, problems: Problems
-    ) -> None:
+    follower: Follower
+    """Set it before `run`. It is no argument of the constructor, because it needs the session itself."""
+
+    def __init__(self, open_store: Callable[[], Awaitable[Store]], saved: DocumentsFile, problems: Problems) -> None:
         self.config = Config()
         """The newest documents, with the changes that were made without the store."""
         self.has_documents = False
@@ -125,7 +126,6 @@ class StoreSession:
         """Whether another process uses the state folder."""
         self._open_store = open_store
         self._saved = saved
-        self._follower = follower
         self._problems = problems
         self._store: Store | None = None
         self._failure = StoreUnreadable(Reason("store_not_open"))
@@ -168,7 +168,7 @@ class StoreSession:
             self._failure = await self._run_with_store()
             if isinstance(self._failure, HandoverRequested):
                 continue
-            if self._follower.needs_store:
+            if self.follower.needs_store:
                 raise self._failure
             await self._run_without_store()
             await asyncio.sleep(RETRY_DELAY)
@@ -225,7 +225,7 @@ class StoreSession:
                 self._unwritten[key] = _UnwrittenChange(document, self.config.revisions.get(key, 0))
         self.config = self.config.changed(put, deleted, self.config.revision)
         self._has_new_changes.set()
-        await self._follower.documents_changed()
+        await self.follower.documents_changed()
 
     @asynccontextmanager
     async def released(self) -> AsyncIterator[None]:
@@ -255,7 +255,7 @@ class StoreSession:
     async def _opened(self) -> AsyncIterator[Store]:
         opening = asyncio.ensure_future(self._open_store())
         await asyncio.wait({opening}, timeout=OPEN_TIMEOUT)
-        if not (opening.done() or self._follower.needs_store):
+        if not (opening.done() or self.follower.needs_store):
             self._failure = StoreUnreadable(Reason("store_not_opened"))
             with suppress(StoreUnreadable):  # raised if no documents are saved; then just keep waiting for the store
                 await self._run_without_store()
@@ -266,14 +266,14 @@ class StoreSession:
             self._store = None
             self.is_used_elsewhere = self._handover.is_set()
             try:
-                await self._follower.before_close()
+                await self.follower.before_close()
             finally:
                 await store.close()
 
     async def _follow(self, store: Store) -> None:
         """Reads the documents, and runs all tasks until one of them raises an exception."""
         self.is_used_elsewhere = False
-        await self._follower.store_opened(store)
+        await self.follower.store_opened(store)
         await self._adopt(await store.read())
         self._store = store
         async with asyncio.TaskGroup() as group:
@@ -292,7 +292,7 @@ class StoreSession:
                     self._candidate = None
                     self.written = write.at
                     del write  # frees a write that may be large, instead of keeping it until the next one arrives
-                    await self._follower.documents_changed()
+                    await self.follower.documents_changed()
                 return
             await self._adopt(await store.read())
 
@@ -384,7 +384,7 @@ class StoreSession:
                 await self._adopt(contents)
             except StoreUnreadable as failure:
                 log.warning(f"the saved configuration cannot be used: {failure}")
-        if not (self.has_documents or self._follower.can_answer_without_documents()):
+        if not (self.has_documents or self.follower.can_answer_without_documents()):
             raise self._failure
         self._report("store_unusable", self._failure)
 
@@ -403,7 +403,7 @@ class StoreSession:
         self.config = config
         self.has_documents = True
         self.written = 0.0
-        await self._follower.documents_changed()
+        await self.follower.documents_changed()
 
 
 def _parsed(edits: Iterable[Edit], documents: Mapping[Key, Document]) -> Parsed:
