@@ -26,7 +26,7 @@ from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
 from trunkline.lines.embedded import with_provinces
 from trunkline.lines.table import LineTable
-from trunkline.node.publisher import EngineState
+from trunkline.node.engine_state import EngineState
 from trunkline.node.query_rates import Counted
 from trunkline.probes.assignment import expected_of
 from trunkline.reasons.reason import Reason

@@ -24,8 +24,8 @@ from trunkline.health.address_status import tasks_of
 from trunkline.health.availability import Availability
 from trunkline.health.events import AlertReasons, Message
 from trunkline.health.tally import UNKNOWN
+from trunkline.node.engine_state import EngineUpdate
 from trunkline.node.event_entries import alert_entry, alert_of
-from trunkline.node.publisher import EngineUpdate
 from trunkline.node.status_tracker import StatusTracker
 from trunkline.reasons.reason import Reason, text
 from trunkline.results.checks import TaskState

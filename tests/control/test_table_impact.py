@@ -9,7 +9,7 @@ from tests.support.line_table import table
 from trunkline.control.line_table.impact import impact_on_answers
 from trunkline.documents.document import Document
 from trunkline.lines.table_diff import diff_tables
-from trunkline.node.publisher import EngineState
+from trunkline.node.engine_state import EngineState
 from trunkline.results.line_table import TableImpact
 from trunkline.snapshot.compile import Compiler
 

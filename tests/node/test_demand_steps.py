@@ -10,9 +10,9 @@ from tests.node.first_node import KEY, FirstNode, counted
 from tests.support import given
 from trunkline.health.demand import NO_DEMAND, Demand
 from trunkline.node.agreed_demand import Agreement
+from trunkline.node.engine_state import EngineState
 from trunkline.node.loops.loop import Now
 from trunkline.node.loops.spill_over import DemandSteps, MissingDemandWatch
-from trunkline.node.publisher import EngineState
 from trunkline.node.saved_state import SavedState, rows_of, state_of
 from trunkline.snapshot.compile import Compiler
 

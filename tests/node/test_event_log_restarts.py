@@ -17,8 +17,8 @@ from trunkline.documents.contact_group import Channel, ContactGroup
 from trunkline.documents.settings import AlertSettings, Settings
 from trunkline.health.availability import Availability
 from trunkline.node import event_entries
+from trunkline.node.engine_state import EngineUpdate
 from trunkline.node.event_log import EventLog
-from trunkline.node.publisher import EngineUpdate
 from trunkline.reasons.reason import text
 from trunkline.results.answers import AnswerChange
 from trunkline.results.logs import DeliveryResult

@@ -20,9 +20,9 @@ from trunkline.documents.settings import Settings
 from trunkline.errors import StoreUnreadable
 from trunkline.health.availability import Availability
 from trunkline.node import event_log as event_log_module
+from trunkline.node.engine_state import EngineUpdate
 from trunkline.node.event_log import EventLog
 from trunkline.node.problems import NodeProblem, Problems
-from trunkline.node.publisher import EngineUpdate
 from trunkline.reasons.reason import text
 from trunkline.results.logs import DeliveryResult
 from trunkline.store.contract import ALERT, DELIVERY, STATUS, TABLE, LogEntry

@@ -12,15 +12,17 @@ from tests.support.in_process_node import DOWN, NodeHarness, healthy
 from tests.support.waiting import wait_until
 from trunkline.control.problems import ProblemReader
 from trunkline.documents.settings import Settings
-from trunkline.node import publisher
+from trunkline.node import engine_state
 
 pytestmark = pytest.mark.anyio
 
 
 async def test_a_failure_is_an_incident_since_its_check_failed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     searches = []
-    find = publisher.find_incidents
-    monkeypatch.setattr(publisher, "find_incidents", lambda *arguments: searches.append(arguments) or find(*arguments))
+    find = engine_state.find_incidents
+    monkeypatch.setattr(
+        engine_state, "find_incidents", lambda *arguments: searches.append(arguments) or find(*arguments)
+    )
     reader = ProblemReader()
     before = time.time()
     async with healthy(NodeHarness(tmp_path)) as harness:

@@ -6,8 +6,8 @@ import pytest
 
 from tests.support.given import addresses, availability, carriers, config, domain, monitor, pool
 from trunkline.documents.maintenance import Maintenance
+from trunkline.node.engine_state import EngineState
 from trunkline.node.problem_list import ProblemLister, ProblemSources
-from trunkline.node.publisher import EngineState
 from trunkline.snapshot.compile import Compiler
 
 LEAVES = "with the present health, that leaves no working server for a.example.com"

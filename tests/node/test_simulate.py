@@ -14,7 +14,7 @@ from trunkline.control.diagnostics.simulate import Failing, _simulate, failing_a
 from trunkline.documents.document import Document
 from trunkline.errors import DocumentError
 from trunkline.health.availability import Availability
-from trunkline.node.publisher import EngineState
+from trunkline.node.engine_state import EngineState
 from trunkline.snapshot.changes import answer_changes
 from trunkline.snapshot.compile import Compiler
 

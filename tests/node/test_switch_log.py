@@ -7,7 +7,7 @@ import pytest
 from tests.support import given
 from trunkline.documents.config import Config
 from trunkline.health.availability import Availability
-from trunkline.node.publisher import EngineUpdate
+from trunkline.node.engine_state import EngineUpdate
 from trunkline.node.status_tracker import MAX_LINES, StatusTracker
 
 NAMES = [f"server-{number:03}" for number in range(MAX_LINES + 20)]

@@ -17,7 +17,7 @@ from trunkline.documents.host import Host
 from trunkline.health.availability import Availability, domain_status
 from trunkline.health.resolution import HostResult, Resolution, Resolutions
 from trunkline.lines.catalogue import chain
-from trunkline.node.publisher import EngineState, EngineUpdate
+from trunkline.node.engine_state import EngineState, EngineUpdate
 from trunkline.node.status_tracker import StatusTracker
 from trunkline.snapshot.compile import Compiled, Compiler
 from trunkline.snapshot.incidents import find_incidents

@@ -22,7 +22,7 @@ from trunkline.health.availability import Availability
 from trunkline.health.demand import Demand
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report
-from trunkline.node.publisher import EngineState
+from trunkline.node.engine_state import EngineState
 from trunkline.node.query_rates import Counted, Sources
 from trunkline.probes.assignment import expected_of
 from trunkline.reasons.reason import text

@@ -21,8 +21,8 @@ from trunkline.control.traffic import present_loads
 from trunkline.documents.config import Config
 from trunkline.errors import NotReady
 from trunkline.health.status import Status
+from trunkline.node.engine_state import EngineState
 from trunkline.node.node import Node
-from trunkline.node.publisher import EngineState
 from trunkline.node.series_recorder import MAX_NAMES, traffic
 from trunkline.replication.members import Members
 from trunkline.results.answers import Traffic

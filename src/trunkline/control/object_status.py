@@ -22,8 +22,8 @@ from trunkline.health.observation import Report, Task
 from trunkline.health.status import Health, Status
 from trunkline.health.tally import CANNOT_CHECK, UNKNOWN
 from trunkline.health.utilisation import figure_of
+from trunkline.node.engine_state import EngineState
 from trunkline.node.node import Node
-from trunkline.node.publisher import EngineState
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.checks import TaskState
 from trunkline.results.status import (

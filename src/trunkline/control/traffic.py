@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from trunkline.errors import NotFound
+from trunkline.node.engine_state import EngineState
 from trunkline.node.loads import Distribution
-from trunkline.node.publisher import EngineState
 from trunkline.node.query_rates import Counted, QueryMeter
 from trunkline.node.query_sum import QuerySum
 from trunkline.reasons.reason import Reason

@@ -17,6 +17,7 @@ from trunkline.documents.contact_group import Event
 from trunkline.errors import StoreUnreadable
 from trunkline.health.events import StatusChange
 from trunkline.node.alert_sender import ALL_NODES, RESEND_WINDOW, AlertDelivery, AlertSender, logged_alerts
+from trunkline.node.engine_state import EngineUpdate
 from trunkline.node.event_entries import (
     MAX_ROWS,
     ROWS_AT_ONCE,
@@ -27,7 +28,6 @@ from trunkline.node.event_entries import (
     statuses_of,
 )
 from trunkline.node.problems import ALERT_DELAYS, PRIMARY_GONE, SHARED, NodeProblem, Problems
-from trunkline.node.publisher import EngineUpdate
 from trunkline.node.status_tracker import Statuses, StatusTracker, log_answers
 from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason

@@ -38,6 +38,7 @@ from trunkline.node.agreed_demand import Agreement
 from trunkline.node.alert_situation import live_situation
 from trunkline.node.change_feed import ChangeFeed
 from trunkline.node.documents_file import DOCUMENTS, DocumentsFile
+from trunkline.node.engine_state import EngineState, EngineUpdate
 from trunkline.node.event_log import EventLog
 from trunkline.node.health_checks import HealthChecks
 from trunkline.node.host_lookups import HostLookups
@@ -66,7 +67,7 @@ from trunkline.node.loops.writer import DerivedWriter
 from trunkline.node.problem_list import ProblemLister, ProblemSources
 from trunkline.node.problems import DELEGATION_PROBLEMS, NOT_PUBLISHED, ROLLOUT, NodeProblem, Problems
 from trunkline.node.publish_loop import Phase, PublishLoop
-from trunkline.node.publisher import EngineState, EngineUpdate, Publisher
+from trunkline.node.publisher import Publisher
 from trunkline.node.query_log import write_query_log
 from trunkline.node.query_rates import QueryMeter
 from trunkline.node.query_sum import QuerySum

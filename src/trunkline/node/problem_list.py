@@ -11,8 +11,8 @@ from threading import Lock
 
 from trunkline.documents.config import Config
 from trunkline.health.utilisation import Overload
+from trunkline.node.engine_state import EngineState
 from trunkline.node.problems import DISABLED_NAMES, OVERLOAD, SPILLING, NodeProblem
-from trunkline.node.publisher import EngineState
 from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason
 from trunkline.results import problem_kinds as kinds

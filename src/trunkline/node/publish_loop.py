@@ -27,10 +27,11 @@ from trunkline.errors import NotReady
 from trunkline.lines.table import LineTable
 from trunkline.node.agreed_demand import Agreement
 from trunkline.node.change_feed import ChangeFeed
+from trunkline.node.engine_state import EngineUpdate
 from trunkline.node.health_checks import HealthChecks
 from trunkline.node.host_lookups import HostLookups
 from trunkline.node.problems import NOT_COMPILED, NOT_PUBLISHED, Problems
-from trunkline.node.publisher import EngineUpdate, Publisher
+from trunkline.node.publisher import Publisher
 from trunkline.node.staged_documents import StagedDocuments
 from trunkline.node.state_file import StateFile
 from trunkline.reasons.reason import Reason

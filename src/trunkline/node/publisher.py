@@ -12,8 +12,7 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import Awaitable, Callable, Collection, Iterable, Mapping
-from dataclasses import dataclass, field, replace
-from functools import cached_property
+from dataclasses import replace
 from typing import NamedTuple
 
 from trunkline.documents.access_domain import AccessDomain
@@ -21,26 +20,22 @@ from trunkline.documents.config import Config, Key, affected_names
 from trunkline.documents.pool import Address, Pool
 from trunkline.engine import Engine
 from trunkline.health.address_status import Verdicts
-from trunkline.health.availability import Availability, DomainStatuses
+from trunkline.health.availability import Availability
 from trunkline.health.demand import NO_DEMAND
 from trunkline.health.resolution import NOTHING_RESOLVED
 from trunkline.health.status import Status
 from trunkline.lines.custom_lines import apply_custom_lines
 from trunkline.lines.table import LineTable
+from trunkline.node.engine_state import EngineState, EngineUpdate
 from trunkline.node.state_file import HealthChange
 from trunkline.reasons.reason import Reason
-from trunkline.results.answers import AnswerChange, Incident
 from trunkline.runtime.logs import log
 from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, off_loop, wait_for_operations
 from trunkline.snapshot.changes import FirstChanges, first_answer_changes
 from trunkline.snapshot.compile import Compiled, Compiler
-from trunkline.snapshot.dead_ends import DeadEnds, find_dead_ends
 from trunkline.snapshot.format import whole
-from trunkline.snapshot.incidents import find_incidents
-from trunkline.snapshot.outages import Outage, find_outages
 from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity
 from trunkline.snapshot.snapshot import Snapshot, difference
-from trunkline.snapshot.spilled_lines import Spills, find_spills
 from trunkline.steering.brake import Frozen, RecentChanges, frozen_statuses
 
 MAX_CHANGES = 10_000
@@ -54,69 +49,6 @@ MAX_WAIT_FOR_WRITER = 0.25
 short, because failover is delayed meanwhile."""
 
 NO_CHANGES = FirstChanges((), 0)
-
-
-@dataclass(frozen=True)
-class EngineState:
-    """What the engine answers with, and what it follows from.
-
-    `availability` is what answers use. `current` is what they would use without the brake. The two differ only while
-    the brake holds addresses; `held` then has the published statuses of these addresses.
-    """
-
-    compiler: Compiler
-    availability: Availability
-    compiled: Compiled
-    current: Availability = field(default_factory=Availability)
-    held: Frozen | None = None
-
-    @cached_property
-    def domain_statuses(self) -> DomainStatuses:
-        """The status of every access domain."""
-        return DomainStatuses(self.compiled.config, self.availability.pools, self.dead_ends.access_domains)
-
-    @cached_property
-    def dead_ends(self) -> DeadEnds:
-        """The names that are answered with a CNAME record that leads to no address."""
-        return find_dead_ends(self.compiled, self.availability)
-
-    @cached_property
-    def outages(self) -> list[Outage]:
-        """The names without a working server, by cause. Slow, so read it in a thread."""
-        return find_outages(self.compiled, self.availability, self.dead_ends)
-
-    @cached_property
-    def spills(self) -> Spills | None:
-        """Where spill-over moves clients; None if it moves none. Slow, so read it in a thread."""
-        return find_spills(self.compiled)
-
-    @cached_property
-    def incidents(self) -> tuple[Incident, ...]:
-        """What fails or is not available, and what clients get because of it. Slow, so read it in a thread."""
-        held_names = self.held.statuses if self.held else ()
-        held = {name: self.current.addresses[name] for name in held_names if name in self.current.addresses}
-        return find_incidents(self.compiled, self.availability, held)
-
-
-@dataclass(frozen=True, slots=True)
-class EngineUpdate:
-    """What changed when the engine was updated, for logs, alerts and watchers."""
-
-    at: float
-    """The time of the update, in seconds since the epoch."""
-    config: Config
-    current: Availability
-    """The availability as it would be without the brake."""
-    held: Collection[str]
-    """The addresses for which answers use an earlier status because of the brake."""
-    changes: tuple[AnswerChange, ...]
-    """The changed answers, at most MAX_CHANGES of them."""
-    keys: Collection[str]
-    """The keys of the access domains that were recompiled."""
-    reevaluated: Collection[Key]
-    """The addresses and pools whose status was determined again. All others have the same status as before."""
-    left_out: int = 0
-    """The number of changed answers that are not in `changes`."""
 
 
 class _Publication(NamedTuple):

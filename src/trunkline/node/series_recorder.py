@@ -19,8 +19,8 @@ from trunkline.documents.line_names import lines_in
 from trunkline.engine import Engine
 from trunkline.health.demand import Counts
 from trunkline.health.recent import CheckCounts, Recent
+from trunkline.node.engine_state import EngineState
 from trunkline.node.journal import write_whole
-from trunkline.node.publisher import EngineState
 from trunkline.node.query_rates import SAMPLE_INTERVAL, Counted, name_text, type_text
 from trunkline.node.query_sum import QuerySum
 from trunkline.node.series import MAX_SERIES, STEP, SeriesTable, Sums

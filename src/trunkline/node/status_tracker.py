@@ -16,7 +16,7 @@ from trunkline.health.availability import Availability
 from trunkline.health.events import StatusChange, StatusRecord, Subject, SubjectKey, alert_event, in_maintenance
 from trunkline.health.status import Status
 from trunkline.health.tally import CANNOT_CHECK, UNKNOWN
-from trunkline.node.publisher import EngineUpdate
+from trunkline.node.engine_state import EngineUpdate
 from trunkline.results.answers import AnswerChange
 from trunkline.runtime.logs import log
 

@@ -19,8 +19,8 @@ from trunkline.errors import DocumentError, Problem
 from trunkline.health.address_status import Verdicts, tasks_of
 from trunkline.health.status import Health, Status
 from trunkline.lines.catalogue import ancestors, canonical, find_line
+from trunkline.node.engine_state import EngineState
 from trunkline.node.node import Node
-from trunkline.node.publisher import EngineState
 from trunkline.node.query_rates import NO_QUERIES, Counted
 from trunkline.reasons.reason import Reason
 from trunkline.results.diagnostics import Fallback, LostLine, Simulation

@@ -28,8 +28,8 @@ from trunkline.health.address_status import Verdicts
 from trunkline.health.availability import Availability
 from trunkline.health.demand import Demand
 from trunkline.lines.custom_lines import apply_custom_lines
+from trunkline.node.engine_state import EngineState
 from trunkline.node.node import Node
-from trunkline.node.publisher import EngineState
 from trunkline.node.query_rates import Counted
 from trunkline.probes.assignment import expected_of, is_judged_otherwise
 from trunkline.reasons.reason import Reason

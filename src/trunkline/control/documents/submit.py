@@ -35,8 +35,8 @@ from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.settings import Settings
 from trunkline.errors import NotReady, Problem, StoreUnreadable, TrunklineError
+from trunkline.node.engine_state import EngineState
 from trunkline.node.node import Node
-from trunkline.node.publisher import EngineState
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.documents import ApplyResult, DocumentChange
 from trunkline.runtime.audit import Entry, audited

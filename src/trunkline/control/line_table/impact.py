@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Mapping
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.lines.table_diff import LineTableDiff
-from trunkline.node.publisher import EngineState
+from trunkline.node.engine_state import EngineState
 from trunkline.reasons.reason import Reason
 from trunkline.results.line_table import DomainImpact, LineImpact, TableImpact
 from trunkline.snapshot.views import View

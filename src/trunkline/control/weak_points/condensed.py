@@ -11,7 +11,7 @@ from operator import add
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.health.demand import Lines, Rates
-from trunkline.node.publisher import EngineState
+from trunkline.node.engine_state import EngineState
 from trunkline.node.query_rates import Counted
 from trunkline.steering.candidates import AnswerKey, answer_key
 

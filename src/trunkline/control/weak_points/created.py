@@ -20,7 +20,7 @@ from trunkline.control.weak_points.search import Finding, Search, Steps
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.pool import Address
 from trunkline.errors import Problem
-from trunkline.node.publisher import EngineState
+from trunkline.node.engine_state import EngineState
 from trunkline.node.query_rates import NO_QUERIES, Counted
 from trunkline.reasons.reason import Reason
 from trunkline.results.weak_points import FailureKind

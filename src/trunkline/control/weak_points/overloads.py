@@ -15,8 +15,8 @@ from trunkline.documents.capacity import spills_over
 from trunkline.documents.pool import Address
 from trunkline.health.demand import Lines
 from trunkline.health.status import Status
+from trunkline.node.engine_state import EngineState
 from trunkline.node.loads import Distribution
-from trunkline.node.publisher import EngineState
 from trunkline.node.query_rates import Counted
 from trunkline.reasons.reason import Reason
 from trunkline.results.traffic import Load

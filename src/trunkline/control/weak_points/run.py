@@ -14,8 +14,8 @@ from trunkline.control.weak_points.search import Search, Steps
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.pool import Address
 from trunkline.errors import NotReady
+from trunkline.node.engine_state import EngineState
 from trunkline.node.node import Node
-from trunkline.node.publisher import EngineState
 from trunkline.reasons.reason import Reason
 from trunkline.results.weak_points import DEFAULT_ROWS, FAILURE_KINDS, FailureKind, WeakPoints
 from trunkline.runtime.threads import is_set_within

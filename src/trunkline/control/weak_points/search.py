@@ -17,7 +17,7 @@ from trunkline.errors import DocumentError, Problem
 from trunkline.health.address_status import address_status
 from trunkline.health.by_line import main_lines
 from trunkline.health.status import Status
-from trunkline.node.publisher import EngineState
+from trunkline.node.engine_state import EngineState
 from trunkline.node.query_rates import Counted
 from trunkline.reasons.reason import Reason
 from trunkline.results.traffic import Load

@@ -10,10 +10,10 @@ from trunkline.documents.capacity import is_spill_address
 from trunkline.documents.pool import Address
 from trunkline.engine import Engine
 from trunkline.health.utilisation import Overload, StatedOverload
+from trunkline.node.engine_state import EngineState
 from trunkline.node.loads import Distribution
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
 from trunkline.node.problems import DNS_OVERLOAD, OVERLOAD, Finding
-from trunkline.node.publisher import EngineState
 from trunkline.node.query_rates import MIN_COUNTED_SECONDS
 from trunkline.node.query_sum import QuerySum
 from trunkline.reasons.reason import Reason

@@ -8,9 +8,9 @@ from collections.abc import Callable, Mapping, Sequence
 
 from trunkline.health.demand import NO_DEMAND, Demand, Lines, Rates
 from trunkline.node.agreed_demand import Agreement
+from trunkline.node.engine_state import EngineState
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome, Trigger
 from trunkline.node.problems import DEMAND_INCOMPLETE, SPILLING, Finding
-from trunkline.node.publisher import EngineState
 from trunkline.node.query_rates import MIN_COUNTED_SECONDS, WINDOW
 from trunkline.node.query_sum import MISSING_AFTER, QuerySum
 from trunkline.reasons.reason import Reason
