@@ -10,7 +10,6 @@ import asyncio
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping, Sequence
 from contextlib import asynccontextmanager, suppress
-from dataclasses import dataclass, replace
 from functools import partial
 from typing import Protocol, TypeVar
 
@@ -19,12 +18,13 @@ from trunkline.documents.document import Document
 from trunkline.errors import Conflict, StoreInUse, StoreNotWritable, StoreReplaced, StoreUnreadable
 from trunkline.node.documents_file import DocumentsFile
 from trunkline.node.problems import Problems
+from trunkline.node.unwritten_changes import UnwrittenChanges
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import restart_on_error
 from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, off_loop
-from trunkline.store.contract import Contents, Edit, IdempotencyKey, Recheck, Revision, Store, StoredDocument, Write
-from trunkline.store.document_codec import Parsed, config_after, config_of, edit_of
+from trunkline.store.contract import Contents, Edit, IdempotencyKey, Recheck, Revision, Store, Write
+from trunkline.store.document_codec import Parsed, config_after, config_of
 
 T = TypeVar("T", bound=Exception)
 
@@ -45,9 +45,6 @@ CONFLICT_DELAY = 0.1
 
 SYSTEM_USER = "trunkline"
 """The author of changes that the node itself writes, as shown in the history."""
-
-MAX_SUPERSEDED_CHANGES = 10
-"""The maximum number of earlier changes of one document that are remembered while the store cannot be written."""
 
 PROBLEM = "store"
 
@@ -83,30 +80,6 @@ class Follower(Protocol):
         ...
 
 
-@dataclass(frozen=True, slots=True)
-class _UnwrittenChange:
-    """A change that is in effect on this node but not yet in the store.
-
-    `document` is None for a deletion. `replaces` is the revision at which the replaced document was written.
-    `superseded` has this node's earlier unwritten versions of the document. One of them may still reach the store, for
-    example through a request that timed out.
-    """
-
-    document: Document | None
-    replaces: Revision
-    superseded: tuple[Document | None, ...] = ()
-
-    def edit(self, key: Key) -> Edit:
-        """The edit for the store, which refuses it if the document has been written since."""
-        return edit_of(self.document, self.replaces) if self.document else Edit(*key, None, self.replaces)
-
-    def may_have_written(self, stored: StoredDocument | None) -> bool:
-        """Whether the stored document is the result of this change, or of a superseded change."""
-        stored_body = stored.body if stored else None
-        bodies = [edit_of(document).body if document else None for document in (self.document, *self.superseded)]
-        return stored_body in bodies
-
-
 class StoreSession:
     """Keeps `config` up to date with the documents in the store."""
 
@@ -133,7 +106,7 @@ class StoreSession:
         self._handover = asyncio.Event()
         self._parsed: Parsed = {}
         self._candidate: Config | None = None
-        self._unwritten: dict[Key, _UnwrittenChange] = {}
+        self._unwritten = UnwrittenChanges()
         self._has_new_changes = asyncio.Event()
 
     @property
@@ -146,7 +119,7 @@ class StoreSession:
     @property
     def has_unwritten_changes(self) -> bool:
         """Whether changes are in effect on this node that are not yet in the store."""
-        return bool(self._unwritten)
+        return bool(self._unwritten.by_key)
 
     @property
     def handover(self) -> Reason | None:
@@ -215,14 +188,7 @@ class StoreSession:
         """
         put = tuple(put)
         deleted = tuple(deleted)
-        changes: dict[Key, Document | None] = {(document.kind, document.key): document for document in put}
-        changes.update(dict.fromkeys(deleted))
-        for key, document in changes.items():
-            if earlier := self._unwritten.get(key):
-                superseded = (earlier.document, *earlier.superseded)[:MAX_SUPERSEDED_CHANGES]
-                self._unwritten[key] = _UnwrittenChange(document, earlier.replaces, superseded)
-            else:
-                self._unwritten[key] = _UnwrittenChange(document, self.config.revisions.get(key, 0))
+        self._unwritten.add(put, deleted, self.config.revisions)
         self.config = self.config.changed(put, deleted, self.config.revision)
         self._has_new_changes.set()
         await self.follower.documents_changed()
@@ -309,47 +275,21 @@ class StoreSession:
         """Writes the changes that were made without the store."""
         while True:
             self._has_new_changes.clear()
-            kinds = {kind for kind, _ in self._unwritten}
+            kinds = {kind for kind, _ in self._unwritten.by_key}
             if kinds:
                 contents = await store.read(*kinds)
                 if contents.revision >= self.config.revision:  # on a full disk, the store may lack the newest writes
-                    self._drop_outdated(contents)
-            if changes := dict(self._unwritten):
+                    self._unwritten.drop_outdated(contents)
+            if changes := dict(self._unwritten.by_key):
                 edits = [change.edit(key) for key, change in changes.items()]
                 try:
                     await self.write_unchecked(edits, "made while the store could not be written")
                 except Conflict:  # the write of another node may arrive during the delay
                     await asyncio.sleep(CONFLICT_DELAY)
                 else:
-                    self._drop_written(changes, await store.read(*kinds))
-            if not self._unwritten:
+                    self._unwritten.drop_written(changes, await store.read(*kinds))
+            if not self._unwritten.by_key:
                 await self._has_new_changes.wait()
-
-    def _drop_written(self, written: Mapping[Key, _UnwrittenChange], contents: Contents) -> None:
-        """Drops the changes that are stored now. A change made during the write stays, and is written next."""
-        revisions = {(document.kind, document.key): document.revision for document in contents.documents}
-        for key in written.keys() & self._unwritten.keys():
-            change = self._unwritten[key]
-            if change is written[key]:
-                del self._unwritten[key]
-            else:
-                self._unwritten[key] = replace(change, replaces=revisions.get(key, 0))
-
-    def _drop_outdated(self, contents: Contents) -> None:
-        """Drops changes to documents that others have written since: what is in the store takes precedence."""
-        if not self._unwritten:
-            return
-        stored = {(document.kind, document.key): document for document in contents.documents}
-        current: dict[Key, _UnwrittenChange] = {}
-        for key, change in self._unwritten.items():
-            present = stored.get(key)
-            revision = present.revision if present else 0
-            if revision == change.replaces or change.may_have_written(present):
-                current[key] = replace(change, replaces=revision)
-            else:
-                kind, name = key
-                log.warning(f"dropped a change of {kind} {name} made without the store: others have changed it since")
-        self._unwritten = current
 
     async def _wait_for_handover(self) -> None:
         await self._handover.wait()
@@ -395,11 +335,8 @@ class StoreSession:
         """Replaces `config`, and applies the changes that are not yet in the store."""
         config = await asyncio.to_thread(config_reusing, contents, self.config)
         if config is not self.config:
-            self._drop_outdated(contents)
-            put = [change.document for change in self._unwritten.values() if change.document]
-            deleted = [key for key, change in self._unwritten.items() if change.document is None]
-            if put or deleted:
-                config = config.changed(put, deleted, config.revision)
+            self._unwritten.drop_outdated(contents)
+            config = self._unwritten.applied_to(config)
         self.config = config
         self.has_documents = True
         self.written = 0.0
