@@ -265,7 +265,7 @@ async def send_requests(folder: Path, seed: int, counts: Counter[tuple[str, bool
             operation, (route, body) = requests.next()
             revision = teams.node.config.revision
             response = await teams.send("a", route, body)
-            assert await teams.node.wait_for_revision(teams.node.config.revision, within=10)
+            assert await teams.node.revisions.wait_for(teams.node.config.revision, within=10)
 
             request = f"seed {seed}, request {number}: {route} {body}"
             assert response.status_code < 500, request

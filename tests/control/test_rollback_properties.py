@@ -44,6 +44,7 @@ class Follower:
         self.unreadable_by_others = lambda documents: ()
         self.written: tuple[Any, ...] = ()
         self.documents = SimpleNamespace(write=self._write, cause_of_delay=lambda: Reason("store_busy"))
+        self.revisions = SimpleNamespace(wait_for=self._wait_for_revision)
         self.table = given.carriers()
         self.hosts = SimpleNamespace(usage={})
 
@@ -51,7 +52,7 @@ class Follower:
         self.written = {(edit.kind, edit.key): (edit.body, edit) for edit in edits}, candidate
         return await self.store.write(edits, at=time.time(), expected=candidate.revision, **account)
 
-    async def wait_for_revision(self, revision: int, **_: object) -> bool:
+    async def _wait_for_revision(self, revision: int, **_: object) -> bool:
         watch = self.store.watch(self.config.revision)
         while self.config.revision < revision:
             write = await anext(watch)
@@ -99,7 +100,7 @@ async def take(node: Node, step: Step, token: IdempotencyKey | None = None) -> A
 
 async def remember(node: Node, member: str) -> None:
     edit = edit_of(ActiveMember(name="pool a", member=member))
-    await node.wait_for_revision(await node.store.write([edit], by="ann", why="a test", at=0.0))
+    await node.revisions.wait_for(await node.store.write([edit], by="ann", why="a test", at=0.0))
 
 
 async def some_past(story: list[Step]) -> tuple[Node, dict[int, Config]]:

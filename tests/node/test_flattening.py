@@ -248,9 +248,9 @@ async def test_a_new_host_is_resolved_before_it_is_published_and_failover_does_n
         await wait_until(lambda: harness.resolver.questions)
         harness.prober.set_result("192.0.2.1", DOWN)
         await answers_become(harness, {"192.0.2.2"})
-        assert not harness.node.answers_by(revision)
+        assert not harness.node.revisions.answers_by(revision)
         harness.resolver.set(CDN, NEAR_NODE)
-        assert await harness.node.wait_for_revision(revision)
+        assert await harness.node.revisions.wait_for(revision)
         assert harness.query(APEX) == {NEAR_NODE}
 
 

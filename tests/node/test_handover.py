@@ -26,7 +26,7 @@ async def test_node_answers_without_the_store_and_then_follows_new_writes(tmp_pa
             edit = edit_of(given.override("left", "down"))
             revision = await harness.store.write([edit], by="another", why="", at=0.0)
             assert harness.store.opened == opened
-        assert await harness.node.wait_for_revision(revision)
+        assert await harness.node.revisions.wait_for(revision)
         assert harness.query("one.example.com") == {"192.0.2.2"}
 
 

@@ -201,7 +201,7 @@ async def test_fastest_is_stored_and_kept_after_a_restart(tmp_path):
 
 async def ranked(harness, now):
     await harness.node.loops.step(harness.node.rankings, Now(time.time(), now))
-    assert await harness.node.wait_until_published(60)
+    assert await harness.node.revisions.wait_until_published(harness.node.applied, 60)
 
 
 @asynccontextmanager

@@ -69,7 +69,7 @@ async def test_repeated_request_waits_while_another_process_has_the_store(tmp_pa
                 await wait_until(lambda: again.done() or harness.node.writing._waiters)
                 assert not again.done()
                 other = await harness.store.write([edit_of(given.zone("example.net"))], by="another", why="", at=0.0)
-            assert await harness.node.wait_for_revision(other)
+            assert await harness.node.revisions.wait_for(other)
         assert await again == first
 
 

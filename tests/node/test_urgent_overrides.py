@@ -65,7 +65,7 @@ async def test_only_the_write_of_an_override_is_given_up_and_not_its_publication
     """Otherwise a stored override would be reported as not stored."""
     monkeypatch.setattr(submit, "URGENT_TIMEOUT", 60)
     async with healthy(NodeHarness(tmp_path)) as harness:
-        wait = harness.node.wait_for_revision
+        wait = harness.node.revisions.wait_for
         waiting: list[object] = []
 
         async def noted(revision: int, *, published: bool = True, **options: Any) -> bool:
@@ -73,7 +73,7 @@ async def test_only_the_write_of_an_override_is_given_up_and_not_its_publication
                 waiting.append(asyncio.current_task())
             return await wait(revision, published=published, **options)
 
-        monkeypatch.setattr(harness.node, "wait_for_revision", noted)
+        monkeypatch.setattr(harness.node.revisions, "wait_for", noted)
         await put(harness.node, given.override("left", "down"), by=given.ANN, why="")
         assert waiting == [asyncio.current_task()]
 
@@ -87,7 +87,7 @@ async def test_end_of_an_override_counts_though_the_store_gets_the_override_late
         await documents.change_without_store([], [(Override.kind, "left")])
         await harness.store.write([edit_of(override)], by="ann", why="", at=1.0)
         await wait_until(lambda: not documents.has_unwritten_changes)
-        assert await harness.node.wait_for_revision(await harness.store.revision())
+        assert await harness.node.revisions.wait_for(await harness.store.revision())
         assert harness.query("one.example.com") == {"192.0.2.1"}
         assert not (await harness.store.read(Override.kind)).documents
 
@@ -99,7 +99,7 @@ async def test_override_is_reported_as_created_though_the_write_that_timed_out_h
         write = node.documents.write
 
         async def write_without_response(*edits, **caller):
-            await node.wait_for_revision(await write(*edits, **caller))
+            await node.revisions.wait_for(await write(*edits, **caller))
             raise StoreUnreadable("no response")
 
         monkeypatch.setattr(node.documents, "write", write_without_response)

@@ -89,7 +89,7 @@ class Cluster:
             stack.callback(talking.cancel)
             for node in self.nodes:
                 await stack.enter_async_context(node.taking_part())
-            await wait_until(lambda: all(node.node.answers_by(revision) for node in self.nodes))
+            await wait_until(lambda: all(node.node.revisions.answers_by(revision) for node in self.nodes))
             yield self.nodes
 
     async def _talk(self) -> None:

@@ -57,10 +57,10 @@ async def test_cloudflare_2025_snapshot_that_one_node_cannot_load_never_reaches_
         revision = await cluster.write(large, moved)
         await wait_until(lambda: "exceeds a limit" in ns1.members.this().because)
         for node in nodes:
-            assert not node.node.answers_by(revision)
+            assert not node.node.revisions.answers_by(revision)
             assert node.query("two.example.com") == {"192.0.2.2"}
         assert not ns1.query("large.example.com")
 
         corrected = await cluster.write(gone=[large])
-        await wait_until(lambda: all(node.node.answers_by(corrected) for node in nodes))
+        await wait_until(lambda: all(node.node.revisions.answers_by(corrected) for node in nodes))
         assert {*map(frozenset, (node.query("two.example.com") for node in nodes))} == {frozenset({"192.0.2.1"})}

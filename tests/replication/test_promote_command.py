@@ -34,7 +34,7 @@ class Command:
 
         config = Config().changed(NODES, [], 1)
         node = {"place": store.roles.node, "config": config, "store": store, "writing": asyncio.Lock()}
-        self.node: Any = SimpleNamespace(**node, wait_for_revision=wait_for_revision)
+        self.node: Any = SimpleNamespace(**node, revisions=SimpleNamespace(wait_for=wait_for_revision))
         self.members = Members(self.node)
         self.members.url = store.roles.node
         self.members.present = self.members.others  # type: ignore[method-assign,assignment]

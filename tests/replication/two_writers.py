@@ -46,7 +46,7 @@ class Writers:
         """Returns when both have the same documents."""
         revision = max(self.near.config.revision, self.far.config.revision)
         for node in (self.near, self.far):
-            assert await node.wait_for_revision(revision, published=False)
+            assert await node.revisions.wait_for(revision, published=False)
         assert self.near.config.documents == self.far.config.documents
 
 

@@ -84,7 +84,7 @@ async def read_writes(
     if not await is_known(store, after, digest):
         return respond(Writes((), forgotten=True))
     if await store.revision() <= after:
-        next_revision = node.wait_for_revision(after + 1, published=False, within=wait)
+        next_revision = node.revisions.wait_for(after + 1, published=False, within=wait)
         await until_shutdown(request, next_revision)
     writes = await next_writes(store, after, diffs=DIFFS_HEADER in request.headers)
     tokens = await used_tokens(store, after, writes)

@@ -72,6 +72,7 @@ from trunkline.node.query_log import write_query_log
 from trunkline.node.query_rates import QueryMeter
 from trunkline.node.query_sum import QuerySum
 from trunkline.node.restart_state import RestartState
+from trunkline.node.revisions import Revisions
 from trunkline.node.series_recorder import SERIES, SeriesRecorder
 from trunkline.node.staged_documents import StagedDocuments
 from trunkline.node.state_file import HealthChange
@@ -205,6 +206,8 @@ class Node:
         """Decides when to publish."""
         self.status_changed = self._publishing.status_changed
         """Set each time that `reason` or `problems` changes."""
+        self.revisions = Revisions(self.documents, self.staged, self.publisher, self._publishing, self._changes)
+        """Waits until this node has a revision, or answers from it."""
         self.recorder = SeriesRecorder(
             engine,
             self.queries,
@@ -465,30 +468,8 @@ class Node:
         """Writes documents without validating them. Returns the new revision as soon as `config` includes the write.
         The caller must hold the lock `writing`."""
         revision = await self.documents.write_unchecked(edits, reason, by)
-        await self.wait_for_revision(revision, published=False)
+        await self.revisions.wait_for(revision, published=False)
         return revision
-
-    async def wait_for_revision(self, revision: int, *, published: bool = True, within: float = 30.0) -> bool:
-        """Waits until this node has that revision and, if `published`, answers with it.
-
-        Returns False after `within` seconds, or at once if other nodes have to apply the revision first.
-        """
-        if not published:
-            return await self._changes.until(lambda: self.config.revision >= revision, within)
-        await self._changes.until(lambda: self.answers_by(revision) or self.staged.keeps_waiting(revision), within)
-        return self.answers_by(revision)
-
-    async def wait_until_answered(self, revision: int, within: float) -> bool:
-        """Waits until this node answers from that revision. Unlike `wait_for_revision`, it keeps waiting while other
-        nodes have to apply the revision first. Returns False after `within` seconds."""
-        return await self._changes.until(lambda: self.answers_by(revision), within)
-
-    def answers_by(self, revision: int) -> bool:
-        """Whether this node answers from that revision. For a revision that changes only overrides, it is enough that
-        the overrides are published."""
-        if self.staged.is_urgent(revision):
-            return self.followed >= revision
-        return self.publisher.compiled.config.revision >= revision
 
     @property
     def followed(self) -> int:
@@ -498,11 +479,6 @@ class Node:
     async def wait_until(self, condition: Callable[[], bool], within: float) -> bool:
         """Waits for a condition that is tested after each change. Returns False after `within` seconds."""
         return await self._changes.until(condition, within)
-
-    async def wait_until_published(self, within: float) -> bool:
-        """Waits until the documents that are now in `applied` are published. Returns False after `within` seconds."""
-        wanted = self.applied
-        return await self._changes.until(lambda: self.publisher.compiled.config is wanted, within)
 
     async def wait_for_change(self, since: int, within: float) -> bool:
         """Waits until the counter `changes` differs from `since`. Returns False after `within` seconds."""

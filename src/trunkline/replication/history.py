@@ -213,5 +213,5 @@ async def write_for_other(node: Node, request: WriteRequest) -> Revision:
             idempotency_key=request.token,
             recheck=recheck,
         )
-        await node.wait_for_revision(revision, published=False)
+        await node.revisions.wait_for(revision, published=False)
     return revision

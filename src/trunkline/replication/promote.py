@@ -77,7 +77,7 @@ async def _hand_over(node: Node, members: Members, roles: NodeRoles, name: str) 
     # A node of an older release takes over without asking. Resuming as the primary could then result in two primaries.
     fallback = _next_promotion(promotion, node.place, members.url) if successor.asks_to_take_over else None
     revision = await roles.hand_over(promotion, fallback)
-    await node.wait_for_revision(revision, published=False)
+    await node.revisions.wait_for(revision, published=False)
     return revision
 
 
@@ -145,7 +145,7 @@ async def _replace(node: Node, members: Members, roles: NodeRoles, *, force: boo
     if not (force and roles.is_primary):  # with `force`, an outdated primary keeps its documents
         await others.take_writes(promotion)
     revision = await roles.promote(promotion)
-    await node.wait_for_revision(revision, published=False)
+    await node.revisions.wait_for(revision, published=False)
     return revision, tuple(sorted(others.silent - former_primary_names))
 
 

@@ -108,7 +108,7 @@ class Updates:
             return Rcode.FORMERR
         for note in notes:
             self._log(f"a dynamic update of {name} from {sender}: {note}")
-        if not await node.wait_until_answered(revision, PUBLISH_TIMEOUT):
+        if not await node.revisions.wait_until_answered(revision, PUBLISH_TIMEOUT):
             written = f"a dynamic update of {name} from {sender} is written in revision {revision}"
             self._log(f"{written}, but not answered yet: see `trunkline status`")
         return Rcode.NOERROR  # even if not answered yet: SERVFAIL would suggest that nothing was written

@@ -58,7 +58,7 @@ async def check_again(node: Node, edits: Sequence[Edit], revision: Revision) -> 
 
     Returns the revision of that configuration. Raises Conflict if the edits conflict with it.
     """
-    await node.wait_for_revision(revision, published=False)
+    await node.revisions.wait_for(revision, published=False)
     present = node.config
     await off_loop(lambda: _require_fit(edits, present), work_for(edits))
     return present.revision

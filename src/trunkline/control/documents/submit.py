@@ -82,7 +82,7 @@ async def _submit(node: Node, change: Change, principal: Principal, entry: Entry
     counted = await asyncio.to_thread(node.queries.read) if earlier and not change.is_urgent else None
     result = await submission.store()
     if node.ready and not result.published:
-        result = replace(result, published=await node.wait_for_revision(result.revision, within=PUBLISH_TIMEOUT))
+        result = replace(result, published=await node.revisions.wait_for(result.revision, within=PUBLISH_TIMEOUT))
     if not _is_large(result.documents):  # a large change has got its warnings before the write
         result = await _with_warnings(result, node, node.config)
     if node.hosts.usage:
@@ -191,7 +191,7 @@ class _Submission:
         revision = await self._write(edits, prepared.after)
         self._entry.name_objects(prepared.changed_keys)
         self._entry.revision = revision if prepared.changed_keys else None
-        await self._node.wait_for_revision(revision, published=False)
+        await self._node.revisions.wait_for(revision, published=False)
         # If nothing changed, the result keeps the revision that the change was compared with. A later revision might
         # contain writes of other nodes, for which "no changes" is not true.
         return replace(result, revision=revision) if prepared.changed_keys else result
@@ -274,7 +274,7 @@ class _Submission:
             overrides = [override for override in overrides if is_owned(override, self._principal.teams, node.config)]
         await node.documents.change_without_store(overrides, prepared.draft.deleted)
         self._entry.name_objects(prepared.changed_keys)
-        is_published = await node.wait_until_published(within=PUBLISH_TIMEOUT)
+        is_published = await node.revisions.wait_until_published(node.applied, within=PUBLISH_TIMEOUT)
         reason = Reason("override_not_stored", error=reason_of(failure))
         warnings = tuple(Problem(f"{kind} {name}", "", reason) for kind, name in sorted(_keys_of(prepared)))
         changes = document_changes(prepared.before, prepared.after)
@@ -283,7 +283,7 @@ class _Submission:
 
 async def catch_up(node: Node) -> None:
     """Waits until this node has all earlier writes, also those made at other nodes. Raises StoreUnreadable."""
-    await node.wait_for_revision(await node.store.catch_up(), published=False)
+    await node.revisions.wait_for(await node.store.catch_up(), published=False)
 
 
 def _edits(change: Change, prepared: PreparedChange) -> list[Edit]:
