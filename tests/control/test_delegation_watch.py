@@ -160,7 +160,7 @@ async def test_one_of_two_nodes_alerts_and_switching_off_claims_no_repair(
     async with Webhook().serving() as hook:
         sender = await alerting(tmp_path_factory.mktemp("sender"), parent, hook, "zh")
         other = await alerting(tmp_path_factory.mktemp("other"), parent, hook)
-        other.node.share_alerts(lambda: False)
+        other.node.alerts.is_sender = lambda: False
         async with watching(sender, parent) as first, watching(other, parent, address="127.0.0.3") as second:
             assert await second.check() == [("delegation", "warning")]
             await wait_until(lambda: other.store.read_log("alert", limit=1))

@@ -19,7 +19,7 @@ PLACES = {"m": "mobile", "t": "telecom", "u": "unicom"}
 def report(harness, address, places, state=TaskState.OK, latency=None, lasts=600, later=0):
     now = time.time() + later
     task = Task(address, "web", 80)
-    harness.node.take_reports(
+    harness.node.checks.take(
         Report(task, location, state, text("seen"), now, now + lasts, False, now, latency) for location in places
     )
 
@@ -49,6 +49,6 @@ async def cut_mobile(harness):
 async def alerts(harness, count, kind="address"):
     titles = []
     while len(titles) < count:
-        await harness.node.wait_for_change(harness.node.changes, 0.05)
+        await harness.node.change_feed.wait_for_change(harness.node.change_feed.count, 0.05)
         titles = [entry.body["title"] for entry in await harness.store.read_log(ALERT, limit=100) if entry.kind == kind]
     return titles[::-1]

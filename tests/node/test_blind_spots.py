@@ -182,7 +182,7 @@ async def test_the_cause_is_shown_again_after_a_restart_and_the_log_has_its_begi
     async def last_logged_is(expected):
         rows = []
         while rows[:1] != [expected]:
-            await harness.node.wait_for_change(harness.node.changes, 0.05)
+            await harness.node.change_feed.wait_for_change(harness.node.change_feed.count, 0.05)
             entries = await harness.store.read_log(STATUS, kind="address", key="left", limit=1)
             rows = [entry.body["because"] for entry in entries]
 
@@ -212,7 +212,7 @@ async def test_a_failure_that_ends_without_a_check_from_its_line_is_no_recovery(
         await alerts(harness, 1)
         now = time.time()
         expired = Report(Task("left", "web", 80), "m", TaskState.ALERT, text("seen"), now, 0.0, checked=now)
-        harness.node.take_reports([expired])
+        harness.node.checks.take([expired])
         await wait_until(lambda: "stale" in object_status.address(harness.node, "left").because)
         assert harness.query(ONE, MOBILE) == RIGHT
         await harness.put(Settings(by_line=True, stale_seconds=0))

@@ -45,7 +45,9 @@ async def test_frozen_changes_are_published_when_an_operator_releases_them(tmp_p
         await release_brake(harness.node, why="it is down indeed")
         assert harness.query("one.example.com") == {"192.0.2.2"}
         assert harness.node.publisher.held is None
-        changed = [harness.node.changed_since(harness.node.changes - back) or set() for back in range(1, 5)]
+        changed = [
+            harness.node.change_feed.since(harness.node.change_feed.count - back) or set() for back in range(1, 5)
+        ]
         assert any({("address", "left"), ("pool", "Left")} <= subjects for subjects in changed)
 
 

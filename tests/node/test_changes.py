@@ -40,10 +40,10 @@ async def test_unchanged_status_publishes_nothing(tmp_path: Path) -> None:
 
 async def test_node_problem_wakes_clients_that_wait_for_a_change(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
-        before = harness.node.changes
+        before = harness.node.change_feed.count
         harness.node.problems.report("disk", text("the disk is full"))
-        assert await harness.node.wait_for_change(before, 5)
-        assert harness.node.changed_since(before) == set()
+        assert await harness.node.change_feed.wait_for_change(before, 5)
+        assert harness.node.change_feed.since(before) == set()
 
 
 async def test_document_change_publishes_only_affected_names(tmp_path: Path) -> None:
@@ -101,7 +101,7 @@ async def test_reports_on_deleted_documents_are_dropped(tmp_path: Path) -> None:
         late = tuple(harness.node.health.reports[gone].values())
         right = given.address("right", "192.0.2.2")
         await harness.put(right)
-        harness.node.take_reports(late)
+        harness.node.checks.take(late)
         await asyncio.sleep(0)
         await harness.put(given.pool("Left", ["left"], remark="once more round the loop"))
         health_state = harness.node.health

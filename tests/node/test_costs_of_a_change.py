@@ -93,7 +93,7 @@ async def test_cost_of_a_document_depends_on_what_it_affects(tmp_path: Path, cou
     async with harness.running():
         await harness.first_checks()
         table = harness.node.publisher.compiler.table
-        running = dict(harness.node.scheduler._assigned)
+        running = dict(harness.node.checks.scheduler._assigned)
         counts.clear()
         applied = await put(harness.node, given.address("a1", "198.51.100.1", monitors=["web"]), **BY)
         assert applied.published
@@ -111,7 +111,7 @@ async def test_cost_of_a_document_depends_on_what_it_affects(tmp_path: Path, cou
         assert harness.node.publisher.compiler.table is table
         others = {task for task in running if task.address != "a1"}
         assert len(others) == OBJECT_COUNT - 1
-        assert all(harness.node.scheduler._assigned[task] is running[task] for task in others)
+        assert all(harness.node.checks.scheduler._assigned[task] is running[task] for task in others)
 
 
 async def test_cost_of_deleting_a_document_depends_on_its_referrers(tmp_path: Path, counts: Counter[str]) -> None:

@@ -64,7 +64,7 @@ async def test_repeated_request_waits_while_another_process_has_the_store(tmp_pa
     async with healthy(NodeHarness(tmp_path)) as harness:
         first = await put(harness.node, ELSEWHERE, **ACCOUNT)
         async with harness.node.writing:
-            async with harness.node.handing_over():
+            async with harness.node.documents.released():
                 again = asyncio.create_task(put(harness.node, ELSEWHERE, **ACCOUNT))
                 await wait_until(lambda: again.done() or harness.node.writing._waiters)
                 assert not again.done()

@@ -30,7 +30,7 @@ def report_of(task: Task, state: TaskState, location: str) -> Report:
 
 async def take_reports_from(harness: NodeHarness, state: TaskState, *locations: str) -> None:
     """Passes the node a report on `left` from each of these locations."""
-    harness.node.take_reports([report_of(LEFT, state, location) for location in locations])
+    harness.node.checks.take([report_of(LEFT, state, location) for location in locations])
     await wait_until(lambda: {*locations} <= harness.node.health.reports.get(LEFT, {}).keys())
 
 

@@ -139,7 +139,7 @@ async def test_table_change_is_notified_after_layers_and_rollback_target_are_vis
         assert "mine" not in node_status(node).line_table
         may_note.set()
         while "mine" not in node_status(node).line_table:
-            assert await node.wait_for_change(node.changes, TIMEOUT)
+            assert await node.change_feed.wait_for_change(node.change_feed.count, TIMEOUT)
         status_now = table_status(node, date(2026, 1, 1))
         assert "mine" in [layer.name for layer in status_now.layers]
         assert status_now.previous
@@ -149,7 +149,7 @@ async def test_table_change_is_notified_after_layers_and_rollback_target_are_vis
 async def test_without_a_store_no_table_is_published_and_writers_do_not_wait(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await wait_for_end(harness, await import_table(harness))
-        async with harness.node.handing_over():
+        async with harness.node.documents.released():
             await wait_until(lambda: "another process" in harness.node.because)
             with pytest.raises(StoreUnreadable):
                 await roll_back_table(harness.node, by="a test", why="")
@@ -166,9 +166,9 @@ async def test_unwritable_state_folder_is_reported_to_the_importing_client(tmp_p
 
 async def test_table_imported_during_a_store_failure_is_used_afterwards(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
-        async with harness.node.handing_over():
+        async with harness.node.documents.released():
             await wait_until(lambda: "another process" in harness.node.because)
-            under_way = asyncio.create_task(harness.node.use_table(SWAPPED_TABLE))
+            under_way = asyncio.create_task(harness.node.publishing.use_table(SWAPPED_TABLE))
             await asyncio.sleep(0)
             assert not under_way.done()
         await asyncio.wait_for(under_way, 5)

@@ -165,7 +165,7 @@ async def test_the_start_and_the_end_of_a_spill_are_reported_and_logged_but_not_
             await agree(harness, EVEN | {"mobile": rate})
             findings.append((await watch.step(Now(0.0, 0.0))).findings)
         while len(switches := await harness.store.read_log(SWITCH, limit=9)) < 2 or len(switches[0].body["after"]) > 1:
-            await node.wait_for_change(node.changes, 0.05)
+            await node.change_feed.wait_for_change(node.change_feed.count, 0.05)
     assert len(switches) == 2
     subjects = [[finding.subjects for finding in step] for step in findings]
     assert subjects == [[["mobile"]], [["mobile"]], [["mobile"]], []]  # only a new subject causes another alert

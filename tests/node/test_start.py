@@ -187,7 +187,7 @@ async def test_line_table_changed_after_the_last_snapshot_is_used_from_the_first
     old = harness.saved.read_bytes(), harness.saved.with_name("state.jsonl").read_bytes()
     harness = harness.restarted()
     async with harness.running():
-        await wait_until(lambda: harness.node._publishing.published)
+        await wait_until(lambda: harness.node.publishing.published)
         await roll_back_table(harness.node, by="a test", why="")
     harness.saved.write_bytes(old[0])
     harness.saved.with_name("state.jsonl").write_bytes(old[1])

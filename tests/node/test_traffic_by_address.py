@@ -250,7 +250,7 @@ async def test_queries_are_counted_by_the_lines_of_both_levels_and_reported_unde
     lists = given.pool("P", by_region, policy="source_nearest"), given.pool("Q", "c")
     networks = {"10.1.0.0/24": ["mobile", "cn_region_beijing"], "10.2.0.0/16": ["mobile", "cn_region_hebei"]}
     async with serving(tmp_path, *lists, given.domain(GTM, by_carrier, policy="source_nearest")) as clients:
-        await clients.node.use_table(table(networks))
+        await clients.node.publishing.use_table(table(networks))
         assert clients.minute({"10.1.0.1": 3, "10.2.0.1": 2, ABROAD: 1}) == {"a": 3, "b": 2, "c": 1}
         assert (rates(clients.loads().addresses), clients.loads().estimated) == ({"a": 3, "b": 2, "c": 1}, 0)
         assert clients.node.engine.queries_by_line() == {"mobile": 300, "default": 60}

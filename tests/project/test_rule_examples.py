@@ -74,7 +74,7 @@ async def report(harness: NodeHarness, broken: Collection[tuple[str, str]]) -> N
         for server in SERVERS.values():
             state = TaskState.ALERT if (location, server) in broken else TaskState.OK
             reports.append(Report(Task(server, "web", 8080), location, state, text("seen"), now, now + 600, False, now))
-    harness.node.take_reports(reports)
+    harness.node.checks.take(reports)
     await wait_until(lambda: harness.node.published is not before)
 
 

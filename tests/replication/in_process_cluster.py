@@ -35,7 +35,7 @@ class Member(NodeHarness):
         self.node.dns = tuple(self.engine.bind([("127.0.0.1", 0)]))
         self.members = Members(self.node)
         self.members.role = NodeRole.EQUAL
-        self.node.share_clock(self.members.earliest_clock)
+        self.node.loops.cluster.earliest_clock = self.members.earliest_clock
         self.rollout = Rollout(self.node, self.members)
         self.is_silent = False
         for endpoint in SERVERS:

@@ -67,7 +67,7 @@ async def running(
         await harness.first_checks()
         config = harness.node.config
         now = time.time()
-        harness.node.take_reports(
+        harness.node.checks.take(
             Report(task, location, TaskState.OK, text("seen"), now, now + 600)
             for address in config.addresses.values()
             for task in tasks_of(address, config)

@@ -57,14 +57,16 @@ async def read_changes(
 ) -> Response:
     """The ETag of the response changes whenever an object or a status changes. Send it back in `If-None-Match` to wait
     for the next change. If nothing changes within `wait` seconds, the status is 304."""
-    change_count = node.changes
+    change_count = node.change_feed.count
     etag = _etag(request, change_count)
     if matches_etag(request, etag):
-        has_changed = await until_shutdown(request, node.wait_for_change(change_count, wait))
+        has_changed = await until_shutdown(request, node.change_feed.wait_for_change(change_count, wait))
         if not has_changed:
             return not_modified(etag)
     touched = _changed_rows(request, node) if rows else None
-    return respond(Changes(node.config.revision, node_status(node), touched), etag=_etag(request, node.changes))
+    return respond(
+        Changes(node.config.revision, node_status(node), touched), etag=_etag(request, node.change_feed.count)
+    )
 
 
 @router.add("GET /problems", VIEWERS, "All problems, the worst first")
@@ -130,7 +132,7 @@ def _changed_rows(request: Request, node: Node) -> ChangedStatuses | None:
     client_etag = _ETAG.fullmatch(request.headers.get("if-none-match", ""))
     if client_etag is None or client_etag["process"] != request.app.state.process_id:
         return None
-    changed_keys = node.changed_since(int(client_etag["count"]))
+    changed_keys = node.change_feed.since(int(client_etag["count"]))
     try:
         return None if changed_keys is None else changed_statuses(node, changed_keys, MAX_CHANGED_ROWS)
     except NotReady:

@@ -67,7 +67,7 @@ async def read_assignments(
         if not matches_etag(request, etag):
             return json_response(await _json(with_reports(node, assignments)), etag)
         seconds_left = max(0.0, deadline - clock())
-        if not await until_shutdown(request, node.wait_until(has_changed, seconds_left)):
+        if not await until_shutdown(request, node.change_feed.until(has_changed, seconds_left)):
             return not_modified(etag)
 
 

@@ -60,7 +60,7 @@ def accept_reports(node: Node, message: Reports, *, pass_on: bool = True) -> Acc
     """
     _require_agent(node, message.place)
     reports = list(_reports(node, message, time.time()))
-    node.take_reports(reports, pass_on=pass_on)
+    node.checks.take(reports, pass_on=pass_on)
     node.hosts.take(_host_news(node, message, time.time()), pass_on=pass_on)
     if pass_on:  # otherwise another node has relayed the reports, and may have had them for a long time
         note_contact(node, message.place)

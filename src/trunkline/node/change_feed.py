@@ -18,6 +18,7 @@ class ChangeFeed:
 
     def __init__(self) -> None:
         self.count = 0
+        """How often documents, answers or problems have changed."""
         self._recent: deque[Set[Key] | None] = deque(maxlen=MAX_REMEMBERED_CHANGES)
         self._changed = asyncio.Condition()
         self._notifying: set[asyncio.Task[None]] = set()
@@ -48,8 +49,12 @@ class ChangeFeed:
             keys |= touched
         return keys
 
+    async def wait_for_change(self, since: int, within: float) -> bool:
+        """Waits until `count` differs from `since`. Returns False after `within` seconds."""
+        return await self.until(lambda: self.count != since, within)
+
     async def until(self, condition: Callable[[], bool], within: float) -> bool:
-        """Waits until `condition` returns True. Returns False after `within` seconds."""
+        """Waits for a condition that is tested after each change. Returns False after `within` seconds."""
         try:
             async with asyncio.timeout(within), self._changed:
                 await self._changed.wait_for(condition)

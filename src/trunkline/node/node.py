@@ -19,19 +19,17 @@ from __future__ import annotations
 import asyncio
 import platform
 import time
-from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping, Sequence, Set
-from contextlib import asynccontextmanager
+from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence, Set
 from functools import partial
 from pathlib import Path
 
 from trunkline.alerts.attempt import Send, send
 from trunkline.alerts.delivery import Delivery
-from trunkline.documents.config import Config, Key
+from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.staged import applies_later
 from trunkline.engine import Engine
 from trunkline.errors import NotReady, Problem
-from trunkline.health.observation import Report
 from trunkline.line_tables.tables import LineTables
 from trunkline.lines.table import LineTable
 from trunkline.node.agreed_demand import Agreement
@@ -138,7 +136,7 @@ class Node:
         """The parts of this node that do not work now."""
         self.problem_lister = ProblemLister()
         """Ranks these problems together with those of servers; see `problem_sources`."""
-        self._changes = ChangeFeed()
+        self.change_feed = ChangeFeed()
         """Wakes the tasks that wait for new documents, answers or problems."""
 
         self.documents = StoreSession(
@@ -152,16 +150,13 @@ class Node:
         self.staged = StagedDocuments(place)
         """The documents that this node may answer with during a staged rollout."""
 
-        self._checks = HealthChecks(prober, place, self._report_received, checks_at_once)
-        self.health = self._checks.health
+        self.checks = HealthChecks(prober, place, self._report_received, checks_at_once)
+        """Runs the health checks of this location, and takes the reports of the others."""
+        self.health = self.checks.health
         """The reports of all locations, and the verdicts that follow from them."""
-        self.scheduler = self._checks.scheduler
-        """Runs the health checks of this location."""
-        self.report_listeners = self._checks.listeners
-        """Functions that are called with new reports."""
-        self.hosts = HostLookups(resolve, place, destinations, self._hosts_resolved, self._checks.pass_on)
+        self.hosts = HostLookups(resolve, place, destinations, self._hosts_resolved, self.checks.pass_on)
         """The lookups of flattened hosts at all locations, and the resolutions that follow from them."""
-        self._checks.on_clock_jump = self.hosts.follow_clock
+        self.checks.on_clock_jump = self.hosts.follow_clock
 
         self.demand_news = Notifier()
         """Wakes the tasks that send query counts and the agreed demand to other nodes."""
@@ -181,7 +176,7 @@ class Node:
         self._restart_state = RestartState(
             saved,
             self.publisher,
-            self._checks,
+            self.checks,
             self.hosts,
             self.agreement,
             line_tables,
@@ -192,21 +187,21 @@ class Node:
         self.token_uses = self._restart_state.token_uses
         """When each token was last used at this node."""
         self._answers_from_start = answering
-        self._publishing = PublishLoop(
+        self.publishing = PublishLoop(
             self.publisher,
             self.staged,
-            self._checks,
+            self.checks,
             self.hosts,
             self.agreement,
             self._restart_state.file,
             self.problems,
-            self._changes,
+            self.change_feed,
             takes_over=takes_over,
         )
         """Decides when to publish."""
-        self.status_changed = self._publishing.status_changed
+        self.status_changed = self.publishing.status_changed
         """Set each time that `reason` or `problems` changes."""
-        self.revisions = Revisions(self.documents, self.staged, self.publisher, self._publishing, self._changes)
+        self.revisions = Revisions(self.documents, self.staged, self.publisher, self.publishing, self.change_feed)
         """Waits until this node has a revision, or answers from it."""
         self.recorder = SeriesRecorder(
             engine,
@@ -236,7 +231,7 @@ class Node:
         self._active_members = ActiveMembers(self.publisher)
         self._serials = SerialCorrections(self.documents, lacks_writes=is_restored)
         writer = DerivedWriter(self.documents, self.staged, self.writing, self.write)
-        self.loops = LoopRunner(writer.write, self.problems, self._checks.now)
+        self.loops = LoopRunner(writer.write, self.problems, self.checks.now)
         """Runs the loops that derive state."""
         self.loops.add(*self._all_loops())
 
@@ -248,17 +243,19 @@ class Node:
         situation = live_situation(self.publisher, self.health, self.hosts, self.queries, self.overload)
         self._event_log = EventLog(self._delivery, lambda: self.config, self.problems, node=name, situation=situation)
         """Turns changes of health, answers and problems into alerts and log entries."""
+        self.alerts = self._event_log.alerts
+        """Decides whether this node sends an alert, or leaves it to another node."""
         self._event_log.on_flapping = self._addresses_changed
 
         self._follower = StoreFollower(
             self.documents,
             self.staged,
-            self._publishing,
+            self.publishing,
             self._restart_state,
             self.recorder,
             self.loops,
             self._serials,
-            self._changes,
+            self.change_feed,
             place,
         )
         """Passes new documents on to the other parts, and saves the state before the store closes."""
@@ -267,7 +264,7 @@ class Node:
 
     def _all_loops(self) -> Sequence[Loop]:
         """The loops that derive state. `serve.server` adds those that belong to a higher layer."""
-        check_problems = CheckProblems(self.scheduler)
+        check_problems = CheckProblems(self.checks.scheduler)
         return (
             self._active_members,
             OverrideEnds(self.documents),
@@ -300,7 +297,7 @@ class Node:
         """Runs until cancelled. Raises StoreUnreadable if there is neither a store nor a saved state to start with."""
         self._restart_state.load(is_answering=self._answers_from_start)
         if self._answers_from_start:
-            self._publishing.answer_from_disk()
+            self.publishing.answer_from_disk()
         services: dict[str, Callable[[], Awaitable[None]]] = {
             "the loops that derive state": self.loops.run,
             "the delivery of alerts": self._delivery.run,
@@ -310,9 +307,9 @@ class Node:
             "the sampling for charts": self.recorder.run,
             "the sampling of query rates": self.recorder.run_meter,
         }
-        async with self.scheduler.running():
+        async with self.checks.scheduler.running():
             background = [asyncio.create_task(restart_on_error(run, name)) for name, run in services.items()]
-            publishing = asyncio.create_task(self._publishing.run())
+            publishing = asyncio.create_task(self.publishing.run())
             following = asyncio.create_task(self.documents.run())
             try:
                 await asyncio.wait({publishing, following}, return_when=asyncio.FIRST_COMPLETED)
@@ -324,33 +321,6 @@ class Node:
         for task in (publishing, following):
             if not task.cancelled():
                 task.result()
-
-    @asynccontextmanager
-    async def handing_over(self) -> AsyncIterator[None]:
-        """Saves the snapshot and closes the store until the context ends, so that another process can use them.
-
-        The node continues to answer. Hold `writing` so that writes wait and are not refused.
-        """
-        async with self.documents.released():
-            yield
-
-    async def use_table(self, table: LineTable) -> None:
-        """Publishes another line table, and returns when it is in use. Raises NotReady before the first publication."""
-        await self._publishing.use_table(table)
-
-    def review_documents(self) -> None:
-        """Publishes the newest documents if the nodes that have to apply them first have done so."""
-        if self.staged.review():
-            self._changes.notify_soon()
-            self._publishing.wake()
-
-    def take_reports(self, reports: Iterable[Report], *, pass_on: bool = True) -> None:
-        """Adds reports of health checks at other locations. With `pass_on`, `report_listeners` receive them too."""
-        self._checks.take(reports, pass_on=pass_on)
-
-    def link_alerts_to(self, console_url: str) -> None:
-        """Sets the URL of this node's console, for alerts while the settings have none."""
-        self._event_log.alerts.console_url = console_url
 
     # The state of the node
 
@@ -377,12 +347,12 @@ class Node:
     @property
     def ready(self) -> bool:
         """Whether the engine answers queries."""
-        return self._publishing.ready
+        return self.publishing.ready
 
     @property
     def stale(self) -> bool:
         """Whether answers may use outdated documents or health."""
-        return self.ready and (self._publishing.phase is not Phase.CURRENT or self.documents.has_failed)
+        return self.ready and (self.publishing.phase is not Phase.CURRENT or self.documents.has_failed)
 
     @property
     def because(self) -> str:
@@ -394,7 +364,7 @@ class Node:
         """The state of the node: first how it answers, then its problems. Those of delegations are left out: they are
         outside the node, and may be many."""
         problems = self.problems.present
-        reasons = [self._publishing.reason, self.documents.handover]
+        reasons = [self.publishing.reason, self.documents.handover]
         if not any(problem.code == ROLLOUT for problem in problems):
             reasons.append(self.staged.reason)
         reasons.extend(problem.reason for problem in problems if problem.base_code not in DELEGATION_PROBLEMS)
@@ -406,7 +376,7 @@ class Node:
         return ProblemSources(
             published=self.publisher.published,
             config=self.config,
-            not_ready=None if self.ready else self._publishing.reason,
+            not_ready=None if self.ready else self.publishing.reason,
             node_problems=self.problems.present,
             overloads=self.overload.present,
             flapping=self.flapping,
@@ -421,17 +391,12 @@ class Node:
     def failure(self) -> Reason | None:
         """The internal error that prevents this node from publishing its documents, line table or health."""
         reasons = (problem.reason for problem in self.problems.present if problem.code == NOT_PUBLISHED)
-        return self._publishing.failure or next(reasons, None)
-
-    @property
-    def not_publishing(self) -> asyncio.Event:
-        """Set while there is nothing to publish. Long computations wait for it, so that they delay no failover."""
-        return self._publishing.idle
+        return self.publishing.failure or next(reasons, None)
 
     @property
     def published(self) -> EngineState:
         """What the engine answers with; raises NotReady before the first publication."""
-        if not self._publishing.published:
+        if not self.publishing.published:
             raise NotReady(self.because)
         return self.publisher.published
 
@@ -446,23 +411,13 @@ class Node:
         return self.published.compiled.config
 
     @property
-    def changes(self) -> int:
-        """How often documents or answers have changed."""
-        return self._changes.count
-
-    def changed_since(self, changes: int) -> Set[Key] | None:
-        """The addresses, pools and access domains whose status may have changed since the property `changes` had this
-        value. None means that any of them may have changed."""
-        return self._changes.since(changes)
-
-    @property
     def asked_at(self) -> tuple[str, int]:
         """The address and port at which this machine can query this node."""
         host, port = self.dns[0]
         loopback_for_wildcard = {"0.0.0.0": "127.0.0.1", "::": "::1"}
         return loopback_for_wildcard.get(host, host), port
 
-    # Writing, and waiting for changes
+    # What the higher layers ask of the node
 
     async def write(self, edits: Sequence[Edit], reason: str, by: str = SYSTEM_USER) -> int:
         """Writes documents without validating them. Returns the new revision as soon as `config` includes the write.
@@ -471,58 +426,20 @@ class Node:
         await self.revisions.wait_for(revision, published=False)
         return revision
 
-    @property
-    def followed(self) -> int:
-        """The newest revision whose overrides are published. Its other documents may not be published yet."""
-        return self._publishing.followed
-
-    async def wait_until(self, condition: Callable[[], bool], within: float) -> bool:
-        """Waits for a condition that is tested after each change. Returns False after `within` seconds."""
-        return await self._changes.until(condition, within)
-
-    async def wait_for_change(self, since: int, within: float) -> bool:
-        """Waits until the counter `changes` differs from `since`. Returns False after `within` seconds."""
-        return await self._changes.until(lambda: self.changes != since, within)
-
-    async def notify_change(self, touched: Set[Key] | None = None) -> None:
-        """Notifies waiting clients of a change that was not a publication.
-
-        `touched` are the documents whose status may have changed; None stands for all documents.
-        """
-        await self._changes.notify(touched)
-
-    # Called by replication
-
-    @property
-    def alerted(self) -> float:
-        """The time of the last event that this node sent an alert for, in seconds since the epoch."""
-        return self._event_log.alerts.last
-
-    def share_alerts(self, is_sender: Callable[[], bool]) -> None:
-        """Sends alerts about addresses and pools only while `is_sender()`: one of several nodes sends them for all."""
-        self._event_log.alerts.is_sender = is_sender
-
-    def share_clock(self, earliest: Callable[[], float | None]) -> None:
-        """Sets the function that returns the time at the node whose clock is furthest behind; see `Now.earliest`."""
-        self.loops.cluster.earliest_clock = earliest
-
-    def release_alerts(self, after: float) -> None:
-        """Called when this node becomes the sender of alerts. Sends the alerts that it had left to the former sender,
-        if their events are later than `after`."""
-        self._event_log.alerts.release(after)
+    def review_documents(self) -> None:
+        """Publishes the newest documents if the nodes that have to apply them first have done so."""
+        if self.staged.review():
+            self.change_feed.notify_soon()
+            self.publishing.wake()
 
     def send_status(self) -> None:
         """Sends the status of this node to the others at once."""
-        self._changes.notify_soon(frozenset())
+        self.change_feed.notify_soon(frozenset())
 
-    def publish_all(self) -> None:
-        """Replaces the whole content of the engine."""
-        self._publishing.publish_all()
+    # Called by the other parts
 
     async def _run_loops_with_store(self, store: Store) -> None:
         await self.loops.run(with_store=True)
-
-    # Called by the other parts
 
     def _owns_state_folder(self) -> bool:
         return not self.documents.is_used_elsewhere
@@ -531,13 +448,13 @@ class Node:
         return self.publisher.published
 
     def _report_received(self) -> None:
-        self._publishing.report_received()
+        self.publishing.report_received()
 
     def _hosts_resolved(self) -> None:
-        self._publishing.wake()
+        self.publishing.wake()
 
     def _demand_agreed(self) -> None:
-        self._publishing.wake()
+        self.publishing.wake()
         self.demand_news.notify()
 
     async def _record(self, change: HealthChange) -> None:
@@ -545,7 +462,7 @@ class Node:
 
     def _engine_updated(self, update: EngineUpdate) -> None:
         self._restart_state.note_published()
-        self._publishing.touch(update)
+        self.publishing.touch(update)
         if self.publisher.compiled.choices:
             self.queries.meter.note_names()
         self._active_members.note_recompiled(update.keys)
@@ -558,12 +475,12 @@ class Node:
         self._event_log.delivered(result, time.time())
 
     def _addresses_changed(self, names: Set[str]) -> None:
-        self._changes.notify_soon({("address", name) for name in names})
+        self.change_feed.notify_soon({("address", name) for name in names})
 
     def _problem_changed(self, problem: NodeProblem, exists: bool) -> None:
         self._event_log.node_problem(problem, exists)
         self.status_changed.set()
-        self._changes.notify_soon(frozenset())
+        self.change_feed.notify_soon(frozenset())
 
 
 async def _cancel(*tasks: asyncio.Task[None]) -> None:

@@ -195,7 +195,10 @@ class StoreSession:
 
     @asynccontextmanager
     async def released(self) -> AsyncIterator[None]:
-        """Closes the store until the context ends, so that another process can open it."""
+        """Closes the store until the context ends, so that another process can open it. The snapshot is saved first.
+
+        The node continues to answer. Hold `Node.writing` so that writes wait and are not refused.
+        """
         self._handover.set()
         try:
             async with self._store_lock:

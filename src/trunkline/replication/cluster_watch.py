@@ -61,7 +61,7 @@ class ClusterWatch:
         self._since: dict[tuple[str, str], float] = {}
         """The monotonic time at which each problem began. The key is the problem's code and the node's name."""
         self._digests = RecentDigests(MAX_STATUS_AGE)
-        node.share_alerts(members.is_alerting)
+        node.alerts.is_sender = members.is_alerting
         node.unreadable_by_others = members.schemas.unreadable_by_others
 
     async def run(self) -> None:
@@ -101,7 +101,7 @@ class ClusterWatch:
         self._node.review_documents()
         if alerting_node.name == own_status.name:
             self._report_rollout(others)
-            self._node.release_alerts(self._members.last_alert())
+            self._node.alerts.release(self._members.last_alert())
             self._report_others(own_status, others)
         else:
             self._report_rollout(())
@@ -141,9 +141,12 @@ class ClusterWatch:
         except TrunklineError as error:
             log.warning(f"the configuration cannot be copied again: {error}")
         else:
-            async with self._node.writing, self._node.handing_over():  # closes the store, then opens and reads it again
+            async with (
+                self._node.writing,
+                self._node.documents.released(),
+            ):  # closes the store, then opens and reads it again
                 pass
-        self._node.publish_all()
+        self._node.publishing.publish_all()
 
     async def _remove_unreachable(self) -> None:
         """Removes nodes that have been unreachable for `settings.retention.node_days`. Only the time since the start of

@@ -73,14 +73,14 @@ class Exchange:
         steps = [self._send_status, self._receive_reports, self._receive_demand]
         if self._sends:
             steps += [self._send_reports, self._send_demand]
-            self._node.report_listeners.append(self._queue.put)
+            self._node.checks.listeners.append(self._queue.put)
         try:
             async with asyncio.TaskGroup() as group:
                 for step in steps:
                     group.create_task(self._repeat(step))
         finally:
             if self._sends:
-                self._node.report_listeners.remove(self._queue.put)
+                self._node.checks.listeners.remove(self._queue.put)
 
     async def _repeat(self, step: Callable[[bool], Awaitable[None]]) -> None:
         """Repeats a step forever. The step is called with True for its first run and for the run after an error. An
@@ -111,7 +111,7 @@ class Exchange:
         return f"this node's token was rejected{remedy}"
 
     async def _send_status(self, restarted: bool) -> None:
-        changes = self._node.changes
+        changes = self._node.change_feed.count
         sender, *relayed = await self._send_own_status()
         self._members.note(sender, relayed)
         if self._members.schemas.supports(sender.name, DEMAND):
@@ -120,7 +120,9 @@ class Exchange:
             self._has_demand_feature.clear()
         await self._share_table(sender.table_since)
         is_settled = not self._members.lagging(self._node.config.revision)
-        has_changed = await self._node.wait_for_change(changes, HEARTBEAT if is_settled else self._lag_interval)
+        has_changed = await self._node.change_feed.wait_for_change(
+            changes, HEARTBEAT if is_settled else self._lag_interval
+        )
         if is_settled or has_changed:
             self._lag_interval = REPORT_INTERVAL
         else:
@@ -221,7 +223,7 @@ class Exchanges:
         running: dict[tuple[str, str], asyncio.Task[None]] = {}
         async with asyncio.TaskGroup() as group:
             while True:
-                changes = self._node.changes
+                changes = self._node.change_feed.count
                 others = self._others()
                 for gone in running.keys() - others.items():
                     running.pop(gone).cancel()
@@ -230,7 +232,7 @@ class Exchanges:
                     exchange = Exchange(self._node, self._members, self._connect(url), sends=is_one_way)
                     loop = partial(restart_on_error, exchange.run, f"exchange with {name}")
                     running[name, url] = group.create_task(loop())
-                await self._node.wait_for_change(changes, HEARTBEAT)
+                await self._node.change_feed.wait_for_change(changes, HEARTBEAT)
 
     def _others(self) -> Mapping[str, str]:
         """The URL of each other node that this node can connect to."""

@@ -129,7 +129,7 @@ class Members:
         self._statuses.pop(name, None)
         self._last_contact.pop(name, None)
         if queue := self._queues.pop(name, None):
-            self.node.report_listeners.remove(queue.put)
+            self.node.checks.listeners.remove(queue.put)
 
     def present(self) -> tuple[Member, ...]:
         """All nodes including this node, ordered by name."""
@@ -157,9 +157,9 @@ class Members:
             reachable=True,
             digest=self._digest if self._digested_snapshot is compiled.snapshot else "",
             table_since=node.line_tables.chosen_since,
-            alerted=node.alerted,
+            alerted=node.alerts.last,
             rollout=rollout,
-            overrides=node.followed,
+            overrides=node.publishing.followed,
             checked=self.checked,
             table_in_use=node.line_tables.in_use_since,
             table_checked=self.table_checked,
@@ -330,7 +330,7 @@ class Members:
         if name not in self._queues:
             queue = ReportQueue(excluded=(name,))
             queue.put(current_reports(self.node))
-            self.node.report_listeners.append(queue.put)
+            self.node.checks.listeners.append(queue.put)
             self._queues[name] = queue
         return self._queues[name]
 

@@ -51,7 +51,7 @@ class Rollout:
     async def announce(self, revision: int) -> None:
         """See staged_documents.FirstNodes."""
         if any(member.reachable for member in self._members.others()):
-            await self._node.notify_change(frozenset())  # sends the status
+            await self._node.change_feed.notify(frozenset())  # sends the status
             await self._members.wait_until_sent(revision, ANNOUNCE_TIMEOUT)
 
     def choose(self, waiting: Sequence[WaitingRevision]) -> WaitingRevision | Reason:
@@ -61,11 +61,11 @@ class Rollout:
     async def run(self) -> None:
         """Runs until cancelled. On a first node, checks each new revision and sets `Members.checked`."""
         while True:
-            changes = self._node.changes
+            changes = self._node.change_feed.count
             is_checked = await self._check()
             is_table_settled = await self._review_table()
             delay = IDLE_INTERVAL if is_checked and is_table_settled else RETRY_DELAY
-            await self._node.wait_for_change(changes, delay)
+            await self._node.change_feed.wait_for_change(changes, delay)
 
     async def _check(self) -> bool:
         """Tests this node's answers with DNS queries, if it is a first node and has published something new. Returns
@@ -86,7 +86,7 @@ class Rollout:
                 members.checked, members.table_checked = in_use
         members.failure = failure
         if former_status != (members.checked, members.table_checked, members.failure):
-            await self._node.notify_change(frozenset())  # sends the status
+            await self._node.change_feed.notify(frozenset())  # sends the status
         return not failure
 
     async def _review_table(self) -> bool:

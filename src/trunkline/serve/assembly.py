@@ -69,7 +69,7 @@ def run(
         node.trusted_proxies = tuple(map(str, settings.dns_proxy.networks))
         node.known_addresses = known_addresses(settings.transfer_source, dns)
         url = local_url(http.getsockname())
-        node.link_alerts_to(_console_url(settings))
+        node.alerts.console_url = _console_url(settings)
         _log_xdp_modes(engine, xdp)
         _log_addresses(node, http, metrics, settings)
         old_process = await ProcessChannel.over(socket.socket(fileno=inherited.channel)) if inherited else None

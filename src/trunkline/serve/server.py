@@ -77,7 +77,7 @@ class Server:
         app = create_app(node, process, destinations)
         self._http_server = HttpServer(app, sockets)
         members: Members = app.state.members
-        node.share_clock(members.earliest_clock)
+        node.loops.cluster.earliest_clock = members.earliest_clock
         node.loops.cluster.is_responsible = members.is_alerting
         node.loops.add(CopyWatch(node, destinations), app.state.delegations, app.state.provider_watch)
         secondary_zones = SecondaryZones(node, members.is_alerting, destinations)
@@ -195,7 +195,7 @@ class Server:
                     await new_process.wait_until_loaded()
                     await self._node.writing.acquire()  # from now on, only the new process may write
                     try:
-                        async with self._node.handing_over():
+                        async with self._node.documents.released():
                             await new_process.take_over()
                             self._node_task.cancel()
                     except BaseException:

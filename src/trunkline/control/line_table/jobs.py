@@ -83,7 +83,7 @@ async def roll_back_table(node: Node, *, by: str, why: str, follows: int | None 
         _require_in_use(node, follows)
         if node.line_tables.waiting:
             await asyncio.to_thread(node.line_tables.discard_waiting)
-            await node.notify_change()
+            await node.change_feed.notify()
             loaded = node.line_tables.current
         else:
             loaded = await _load_previous(node)
@@ -189,7 +189,7 @@ async def use_table(node: Node, loaded: LoadedTable, since: float | None = None)
             await asyncio.to_thread(node.line_tables.set_waiting, loaded, since or round(time.time(), 3))
         except OSError as error:
             raise LayerRefused("the line table", f"the node cannot keep it: {error}") from error
-        await node.notify_change()
+        await node.change_feed.notify()
         return False
     await publish_table(node, loaded, since)
     return True
@@ -203,15 +203,15 @@ async def publish_table(node: Node, loaded: LoadedTable, since: float | None = N
     previous = node.line_tables.current
     async with node.writing:
         _ = node.store  # raises at once if the store is unavailable, instead of keeping all other writers waiting
-        await node.use_table(loaded.table)
+        await node.publishing.use_table(loaded.table)
         try:
             await asyncio.to_thread(node.line_tables.use, loaded)
         except OSError as error:
-            await node.use_table(previous.table)
+            await node.publishing.use_table(previous.table)
             raise LayerRefused("the line table", f"the node cannot record which one is in use: {error}") from error
         if since:
             node.line_tables.in_use_since = since
-    await node.notify_change()  # the status shows the new layers only after the table was recorded
+    await node.change_feed.notify()  # the status shows the new layers only after the table was recorded
 
 
 def _require_settled(node: Node) -> None:

@@ -117,13 +117,13 @@ class Announcements:
         last_compiled: Compiled | None = None
         async with asyncio.TaskGroup() as group:
             while True:
-                changes = self._node.changes
+                changes = self._node.change_feed.count
                 with suppress(NotReady):
                     compiled = self._node.published.compiled
                     if last_compiled is None or compiled.snapshot.zones is not last_compiled.snapshot.zones:
                         self._follow(compiled, group)
                         last_compiled = compiled
-                await self._node.wait_for_change(changes, LAST_DELAY)
+                await self._node.change_feed.wait_for_change(changes, LAST_DELAY)
 
     def _follow(self, compiled: Compiled, group: asyncio.TaskGroup) -> None:
         """Notifies the secondary servers of each zone whose SOA record has changed, and cancels outdated
