@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import secrets
 
-from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome
-from trunkline.node.store_session import StoreSession
+from trunkline.node.loops.loop import DerivedChange, Now, Outcome, StoreLoop
 
 SECRET_LIFETIME = 30 * 86_400.0
 """Seconds after which a new secret is created (RFC 7873 section 7.1 allows at most 36 days)."""
@@ -14,16 +13,11 @@ COOKIE_LIFETIME = 3900.0
 """Seconds after which a server cookie is no longer valid (RFC 9018 section 4.3)."""
 
 
-class CookieRotation(Loop):
+class CookieRotation(StoreLoop):
     """Does nothing until the first secret exists, which a node creates when it starts."""
 
     name = "cookie_secret"
     interval = 3600.0
-    needs_store = True
-
-    def __init__(self, documents: StoreSession) -> None:
-        super().__init__()
-        self._documents = documents
 
     async def step(self, now: Now) -> Outcome:
         """Replaces or deletes a secret that has expired."""

@@ -7,24 +7,18 @@ from __future__ import annotations
 
 from trunkline.documents.sign_in import SIGN_IN_AUTHOR
 from trunkline.documents.token import Token
-from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, Trigger
-from trunkline.node.store_session import StoreSession
+from trunkline.node.loops.loop import DerivedChange, Now, Outcome, StoreLoop, Trigger
 
 GRACE_PERIOD = 86_400.0
 """Seconds that an expired token stays, so that its user learns that it has expired, and was not revoked."""
 
 
-class ExpiredSignIns(Loop):
+class ExpiredSignIns(StoreLoop):
     """Requests with such a token are refused whether or not this loop has run."""
 
     name = "expired sign-ins"
     triggers = frozenset({Trigger.DOCUMENTS})
     interval = 3600.0
-    needs_store = True
-
-    def __init__(self, documents: StoreSession) -> None:
-        super().__init__()
-        self._documents = documents
 
     async def step(self, now: Now) -> Outcome:
         """Deletes the tokens whose grace period is over, and those from another provider."""

@@ -19,7 +19,7 @@ from typing import ClassVar, NamedTuple
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.node.problems import Finding
-from trunkline.node.store_session import SYSTEM_USER
+from trunkline.node.store_session import SYSTEM_USER, StoreSession
 
 STEP_TIMEOUT = 300.0
 """Seconds that a step and its write may take, unless the loop has its own `timeout`."""
@@ -107,3 +107,13 @@ class Loop(ABC):
 
     def stand_by(self) -> None:  # noqa: B027 - most loops have nothing to forget
         """Called in place of `step` while another node runs the loop."""
+
+
+class StoreLoop(Loop):
+    """A loop that maintains what is in the store, and so runs only while the store is open."""
+
+    needs_store = True
+
+    def __init__(self, documents: StoreSession) -> None:
+        super().__init__()
+        self._documents = documents

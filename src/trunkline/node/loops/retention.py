@@ -3,24 +3,18 @@ oldest entries."""
 
 from __future__ import annotations
 
-from trunkline.node.loops.loop import Loop, Now, Outcome
-from trunkline.node.store_session import StoreSession
+from trunkline.node.loops.loop import Now, Outcome, StoreLoop
 from trunkline.store.contract import ALERT, DELIVERY, MOMENT, STATUS, SWITCH, TABLE
 
 DAY = 86_400.0
 
 
-class Retention(Loop):
+class Retention(StoreLoop):
     """Logs and history are not documents, so the step itself deletes their entries."""
 
     name = "retention"
     interval = 3600.0
     timeout = 3600.0
-    needs_store = True
-
-    def __init__(self, documents: StoreSession) -> None:
-        super().__init__()
-        self._documents = documents
 
     async def step(self, now: Now) -> Outcome:
         """Deletes what has expired."""

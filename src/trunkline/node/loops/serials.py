@@ -11,23 +11,21 @@ from functools import partial
 
 from trunkline.documents.config import Config
 from trunkline.documents.zones.serial import corrections
-from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, Trigger
+from trunkline.node.loops.loop import DerivedChange, Now, Outcome, StoreLoop, Trigger
 from trunkline.node.store_session import StoreSession
 from trunkline.runtime.threads import off_loop
 
 
-class SerialCorrections(Loop):
+class SerialCorrections(StoreLoop):
     """Compares the newest documents with the last documents whose serials were right."""
 
     name = "serials"
     triggers = frozenset({Trigger.DOCUMENTS})
-    needs_store = True
 
     def __init__(self, documents: StoreSession, *, lacks_writes: bool = False) -> None:
-        super().__init__()
+        super().__init__(documents)
         self.lacks_writes = lacks_writes
         """The store was restored, so that its last writes are missing."""
-        self._documents = documents
         self._last_correct: Config | None = None
 
     def note_documents(self, config: Config) -> None:

@@ -11,7 +11,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.zones.keys import SigningKey, ZoneKeys
 from trunkline.documents.zones.signing_schedule import MAX_MOVE_DAYS, schedule
 from trunkline.documents.zones.zone import Zone
-from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, Trigger
+from trunkline.node.loops.loop import DerivedChange, Now, Outcome, StoreLoop, Trigger
 from trunkline.node.problems import MOVE_OVERDUE, Finding
 from trunkline.node.store_session import StoreSession
 from trunkline.reasons.reason import Reason
@@ -47,17 +47,15 @@ class _Settled(NamedTuple):
         return None if self.until is None else max(self.until - now, MIN_DELAY)
 
 
-class SigningKeys(Loop):
+class SigningKeys(StoreLoop):
     """The loop that maintains signing keys. It computes the schedule only after a change of zones or keys, and when
     work is due."""
 
     name = "signing_keys"
     triggers = frozenset({Trigger.DOCUMENTS})
-    needs_store = True
 
     def __init__(self, documents: StoreSession) -> None:
-        super().__init__()
-        self._documents = documents
+        super().__init__(documents)
         self._settled: _Settled | None = None
 
     async def step(self, now: Now) -> Outcome:
