@@ -64,9 +64,8 @@ async def read_changes(
         if not has_changed:
             return not_modified(etag)
     touched = _changed_rows(request, node) if rows else None
-    return respond(
-        Changes(node.config.revision, node_status(node), touched), etag=_etag(request, node.change_feed.count)
-    )
+    result = Changes(node.config.revision, node_status(node), touched)
+    return respond(result, etag=_etag(request, node.change_feed.count))
 
 
 @router.add("GET /problems", VIEWERS, "All problems, the worst first")

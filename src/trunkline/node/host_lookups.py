@@ -83,7 +83,9 @@ class HostLookups:
         self._lines_of_agents: Mapping[str, Collection[str]] = {}
         self._lines_of_nodes: Mapping[str, Collection[str]] = {}
         self._followed: tuple[Config, Compiler] | None = None
+        """The arguments of the last call of `follow`."""
         self._uncombined: set[Host] = set()
+        """The hosts whose resolutions have to be computed again."""
         self._timer: asyncio.TimerHandle | None = None
 
     def lookups_of(self, host: Host) -> Collection[Lookup]:
@@ -120,7 +122,8 @@ class HostLookups:
         nodes = {self._location, *config.nodes}
         lines_of_nodes = {name: lines_of_location(name, config) for name in nodes}
         lines_of_agents = {name: lines_of_location(name, config) for name in config.locations - nodes}
-        if (subnets, lines_of_nodes, lines_of_agents) == (self._subnets, self._lines_of_nodes, self._lines_of_agents):
+        has_same_lines = lines_of_nodes == self._lines_of_nodes and lines_of_agents == self._lines_of_agents
+        if has_same_lines and subnets == self._subnets:
             self._uncombined.update(host for host in usage if usage[host] != self.usage.get(host))
         else:
             self._uncombined.update(usage)
@@ -133,7 +136,8 @@ class HostLookups:
         self._lines_of_nodes = lines_of_nodes
         self._lines_of_agents = lines_of_agents
         self._combine()
-        self.has_pending = self.scheduler.has_untried and not usage.keys() <= self.resolutions.hosts.keys()
+        is_all_resolved = usage.keys() <= self.resolutions.hosts.keys()
+        self.has_pending = self.scheduler.has_untried and not is_all_resolved
 
     def forget_unused(self) -> None:
         """Forgets the hosts that the documents last given to `follow` do not use. Call it once they are published.
@@ -182,9 +186,11 @@ class HostLookups:
         return lookup
 
     def _checked(self, lookup: Lookup) -> Lookup:
-        """The lookup without denied IP addresses. It becomes a failure if no IP address remains. It also does if the
-        host's CNAME chain ends at a name that is itself answered with this host: the IP addresses would then just be
-        this node's own earlier answer."""
+        """The lookup without denied IP addresses, or a failure if no IP address remains.
+
+        A lookup also fails if the host's CNAME chain ends at a name that is itself answered with this host. Its IP
+        addresses would just be this node's own earlier answer.
+        """
         usage = self.usage.get(lookup.host)
         if usage and lookup.canonical_name in usage.names:
             return lookup.as_failure(Reason("host_leads_back", name=lookup.canonical_name))
@@ -205,7 +211,8 @@ class HostLookups:
             lookups = [lookup for lookup in self.lookups_of(host) if self._is_location(lookup.location)]
             lines = self.usage[host].lines
             resolution = resolution_of(lookups, lines, self._lines_of_agents, self._lines_of_nodes)
-            self._ask_about(host, [line for line in lines if needs_subnet(line, resolution, lookups)])
+            subnet_lines = [line for line in lines if needs_subnet(line, resolution, lookups)]
+            self._ask_about(host, subnet_lines)
             if _is_incomplete(host, resolution, lookups):
                 self.incomplete.add(host)
             else:
@@ -234,13 +241,13 @@ class HostLookups:
         now = int(time.time()) - OFFSET_EPOCH
         raised: list[HostNews] = []
         for zone in zones:
-            raised += self._raise_offset(SerialOffset(zone, max(now, self._serial_offsets.get(zone, 0) + 1)))
+            offset = max(now, self._serial_offsets.get(zone, 0) + 1)
+            raised += self._raise_offset(SerialOffset(zone, offset))
         if raised:
             self._pass_on(raised)
 
     def _raise_offset(self, news: SerialOffset) -> list[SerialOffset]:
-        """Adopts an offset if it is higher than the zone's present offset. Returns a list with the offset if it was
-        adopted, else an empty list."""
+        """Adopts an offset if it is higher than the zone's present offset. Returns `[news]` if so, else `[]`."""
         if news.offset <= self._serial_offsets.get(news.zone, 0):
             return []
         self._serial_offsets = {**self._serial_offsets, news.zone: news.offset}

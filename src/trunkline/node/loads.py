@@ -33,10 +33,11 @@ class Distribution:
         sides = [self, after] if after else [self]
         local = Rates(*(side.counted.local.rate(side.local.addresses.get(name, 0)) for side in sides))
         total = Rates(*(side.counted.rate(side.total.addresses.get(name, 0)) for side in sides))
-        config = sides[-1].compiled.config
+        compiled = sides[-1].compiled
+        config = compiled.config
         capacity = config.addresses[name].capacity if name in config.addresses else None
-        is_for_all = bool(capacity) and name in sides[-1].compiled.spill_addresses
-        return Load(name, local.now, local.then, capacity, total if self.counted.sources else None, is_for_all)
+        has_spill_over = bool(capacity) and name in compiled.spill_addresses
+        return Load(name, local.now, local.then, capacity, total if self.counted.sources else None, has_spill_over)
 
     def pool(self, name: str, after: Distribution | None = None) -> Load:
         """The load of a pool now, and with the answers `after` a change."""
@@ -46,7 +47,7 @@ class Distribution:
         return Load(name, local.now, local.then, total=total if self.counted.sources else None)
 
     def loads(self, addresses: Iterable[Load], pools: Iterable[Load], after: Distribution | None = None) -> Loads:
-        """These loads in order, with what they cover."""
+        """Sorts these loads, and adds the period and the nodes for which queries were counted."""
         after = after or self
         counted = self.counted
         total = None

@@ -1,9 +1,9 @@
 """A running node: documents and health reports in, snapshots out to the engine.
 
-    store ──► StoreSession ──► config ───┐
-      ▲                                  ├──► PublishLoop ──► engine, and the snapshot on disk
-      │    checks, agents ──► verdicts ──┘         │
-      └───────────── loops that derive state ◄─────┘
+    store ──► StoreSession ──► StoreFollower ──► config ──┐
+      ▲                                                   ├──► PublishLoop ──► engine, and the snapshot on disk
+      │                     checks, agents ──► verdicts ──┘         │
+      └───────────────────── loops that derive state ◄──────────────┘
 
 A report has the result of health checks at one location. A verdict combines the reports of all locations.
 
@@ -135,13 +135,13 @@ class Node:
         self.problems = Problems(self._problem_changed, self.send_status)
         """The parts of this node that do not work now."""
         self.problem_lister = ProblemLister()
-        """Ranks these problems together with those of servers; see `problem_sources`."""
+        """Ranks the problems of this node together with those of servers; see `problem_sources`."""
         self.change_feed = ChangeFeed()
         """Wakes the tasks that wait for new documents, answers or problems."""
 
-        self.documents = StoreSession(
-            open_store, DocumentsFile(saved.with_name(DOCUMENTS), self.problems), self.problems
-        )
+        # Documents
+        documents_file = DocumentsFile(saved.with_name(DOCUMENTS), self.problems)
+        self.documents = StoreSession(open_store, documents_file, self.problems)
         """The store and its newest documents."""
         self.writing = WriteLock(self.problems)
         """Hold this lock to write documents."""
@@ -150,6 +150,7 @@ class Node:
         self.staged = StagedDocuments(place)
         """The documents that this node may answer with during a staged rollout."""
 
+        # Health checks and lookups
         self.checks = HealthChecks(prober, place, self._report_received, checks_at_once)
         """Runs the health checks of this location, and takes the reports of the others."""
         self.health = self.checks.health
@@ -158,6 +159,7 @@ class Node:
         """The lookups of flattened hosts at all locations, and the resolutions that follow from them."""
         self.checks.on_clock_jump = self.hosts.follow_clock
 
+        # Query counts
         self.demand_news = Notifier()
         """Wakes the tasks that send query counts and the agreed demand to other nodes."""
         self.queries = QuerySum(QueryMeter(engine), place, lambda: self.config.nodes, self.demand_news.notify)
@@ -165,6 +167,7 @@ class Node:
         self.agreement = Agreement(self._demand_agreed)
         """The demand from which all nodes compute the shares of spill-over."""
 
+        # Answers
         self.engine = engine
         """Answers the queries."""
         self.line_tables = line_tables
@@ -213,21 +216,18 @@ class Node:
         )
         """Samples the counters for charts and query rates."""
 
+        # Loops that derive state
         self.stated_loads = StatedLoads(
-            self.health, lambda: self.publisher.compiled.config, lambda: self.hosts.resolutions, self._addresses_changed
+            self.health, self._published_config, lambda: self.hosts.resolutions, self._addresses_changed
         )
         """The utilisation that servers state in their health checks."""
         self.overload = OverloadWatch(self.queries, self._engine_state, lambda: self.stated_loads.overloads)
         """Finds the addresses that get more queries than their capacity."""
-        self.demand_steps = DemandSteps(
-            self.agreement, self.queries, self._engine_state, lambda: self.stated_loads.utilisation
-        )
-        """Decides the agreed demand."""
         self.location_lines = LocationLines(self.documents, self.publisher, place, lambda: self.dns)
         """Finds the lines of locations from their addresses."""
         self.rankings = Rankings(self.publisher, self.health)
         """Orders the members of lists with the policy `fastest`."""
-        self._disabled_names = DisabledNameWatch(engine, lambda: self.publisher.compiled.config)
+        self._disabled_names = DisabledNameWatch(engine, self._published_config)
         self._active_members = ActiveMembers(self.publisher)
         self._serials = SerialCorrections(self.documents, lacks_writes=is_restored)
         writer = DerivedWriter(self.documents, self.staged, self.writing, self.write)
@@ -235,6 +235,7 @@ class Node:
         """Runs the loops that derive state."""
         self.loops.add(*self._all_loops())
 
+        # Alerts and logs
         self.send_alert = send_alert
         """Sends one alert to one contact."""
         self._delivery = Delivery(self._note_delivered, send=send_alert)
@@ -247,6 +248,7 @@ class Node:
         """Decides whether this node sends an alert, or leaves it to another node."""
         self._event_log.on_flapping = self._addresses_changed
 
+        # What follows the store
         self._follower = StoreFollower(
             self.documents,
             self.staged,
@@ -279,10 +281,10 @@ class Node:
             ExpiredSignIns(self.documents),
             check_problems,
             HostProblems(self.hosts),
-            BlindSpotWatch(self.health, lambda: self.publisher.compiled.config, self.place, check_problems.has_fault),
+            BlindSpotWatch(self.health, self._published_config, self.place, check_problems.has_fault),
             self.stated_loads,
             QueryReadings(self.queries),
-            self.demand_steps,
+            DemandSteps(self.agreement, self.queries, self._engine_state, lambda: self.stated_loads.utilisation),
             SpillPreparation(self._engine_state),
             MissingDemandWatch(self.queries, self._engine_state),
             SpillWatch(self._engine_state),
@@ -361,8 +363,10 @@ class Node:
 
     @property
     def reason(self) -> Reason:
-        """The state of the node: first how it answers, then its problems. Those of delegations are left out: they are
-        outside the node, and may be many."""
+        """The state of the node: first how it answers, then its problems.
+
+        Problems of delegations are left out, because their cause is outside the node and there may be many.
+        """
         problems = self.problems.present
         reasons = [self.publishing.reason, self.documents.handover]
         if not any(problem.code == ROLLOUT for problem in problems):
@@ -372,7 +376,7 @@ class Node:
 
     @property
     def problem_sources(self) -> ProblemSources:
-        """What the list of problems is made from now. Any thread may read it."""
+        """The present input for the list of problems. Any thread may read it."""
         return ProblemSources(
             published=self.publisher.published,
             config=self.config,
@@ -417,7 +421,7 @@ class Node:
         loopback_for_wildcard = {"0.0.0.0": "127.0.0.1", "::": "::1"}
         return loopback_for_wildcard.get(host, host), port
 
-    # What the higher layers ask of the node
+    # Called by the higher layers
 
     async def write(self, edits: Sequence[Edit], reason: str, by: str = SYSTEM_USER) -> int:
         """Writes documents without validating them. Returns the new revision as soon as `config` includes the write.
@@ -436,7 +440,7 @@ class Node:
         """Sends the status of this node to the others at once."""
         self.change_feed.notify_soon(frozenset())
 
-    # Called by the other parts
+    # Called by the parts, often in place of a part that is created after them
 
     async def _run_loops_with_store(self, store: Store) -> None:
         await self.loops.run(with_store=True)
@@ -446,6 +450,9 @@ class Node:
 
     def _engine_state(self) -> EngineState:
         return self.publisher.published
+
+    def _published_config(self) -> Config:
+        return self.publisher.compiled.config
 
     def _report_received(self) -> None:
         self.publishing.report_received()

@@ -39,6 +39,15 @@ class ProblemSources:
     overloads: Sequence[Overload]
     flapping: Mapping[str, Flaps]
 
+    def node_problem(self, code: str) -> NodeProblem | None:
+        """The node's problem with this code, if it exists."""
+        return next((problem for problem in self.node_problems if problem.code == code), None)
+
+    def since(self, code: str) -> float | None:
+        """When the node's problem with this code began, if it exists."""
+        problem = self.node_problem(code)
+        return problem.since if problem else None
+
 
 @dataclass(frozen=True, slots=True)
 class _ServerProblems:
@@ -71,7 +80,7 @@ class ProblemLister:
         problems.sort(key=kinds.rank)
         names_down = servers.names_down
         title = servers.headline
-        if disabled := next((problem for problem in sources.node_problems if problem.code == DISABLED_NAMES), None):
+        if disabled := sources.node_problem(DISABLED_NAMES):
             names_down, title = _with_disabled_names(names_down, disabled.reason)
         return ProblemList(
             count=len(problems),
@@ -87,7 +96,9 @@ def _examine(sources: ProblemSources) -> _ServerProblems:
     published = sources.published
     outages = published.outages
     problems = server_problems(outages, published.incidents, sources.flapping, published.compiled.config)
-    return _ServerProblems(problems, *headline(outages), cache(partial(_outage_without, published)))
+    names_down, title = headline(outages)
+    outage_without = cache(partial(_outage_without, published))
+    return _ServerProblems(problems, names_down, title, outage_without)
 
 
 def _outage_without(published: EngineState, addresses: frozenset[str]) -> Reason | None:
@@ -124,7 +135,7 @@ def _brake(published: EngineState, listed: Iterable[ListedProblem]) -> Iterator[
 
 
 def _overloads(sources: ProblemSources) -> Iterator[ListedProblem]:
-    since = next((problem.since for problem in sources.node_problems if problem.code == OVERLOAD), None)
+    since = sources.since(OVERLOAD)
     for load in sources.overloads:
         if load.warning:
             is_overridden = load.name in sources.config.overrides
@@ -139,7 +150,7 @@ def _spills(sources: ProblemSources) -> Iterator[ListedProblem]:
             SPILLING,
             spills.reason,
             Reason("spill_advice"),
-            since=next((problem.since for problem in sources.node_problems if problem.code == SPILLING), None),
+            since=sources.since(SPILLING),
             addresses=spills.full_addresses,
             access_domains=len(spills.keys),
             examples=spills.keys[:MAX_EXAMPLES],

@@ -41,13 +41,13 @@ OVERLOAD = "overload"
 """The code for addresses that get more queries than their capacity."""
 
 SPILLING = "spilling"
-"""The code for full addresses, some of whose clients spill-over sends elsewhere."""
+"""The code for full addresses whose clients spill over to other addresses."""
 
 LOAD_IGNORED = "load_ignored"
-"""The code for servers that state a senseless utilisation, or none."""
+"""The code for servers that state an invalid utilisation, or none."""
 
 DEMAND_INCOMPLETE = "demand_incomplete"
-"""The code for nodes whose query counts spill-over lacks."""
+"""The code for nodes whose query counts are missing, although spill-over needs them."""
 
 DISABLED_NAMES = "disabled_names"
 """The code for disabled access domains that are still queried, and have no records."""
@@ -93,8 +93,8 @@ SHARED = frozenset(
 """Problems that several nodes have at the same time. Only one node sends the alert."""
 
 ALERT_DELAYS = {LOCATIONS_SILENT: 55.0, **dict.fromkeys(DELEGATION_PROBLEMS, 0.0)}
-"""Seconds for which these problems must last before an alert is sent. The delay is longer than a restart of
-an agent. Problems of a delegation have been confirmed before they are reported."""
+"""Seconds for which these problems must last before an alert is sent. The delay for silent locations is longer
+than a restart of an agent. Problems of a delegation need none, because they are confirmed before they are reported."""
 
 PRIMARY_GONE = frozenset({"node_silent", "node_unreachable"})
 """The reason codes with which a replica reports that it cannot reach the primary. Such problems cause no alert of their

@@ -45,7 +45,7 @@ FINAL_PUBLICATION_TIMEOUT = 60.0
 """Seconds that a stopping node waits until the last write is published."""
 
 FIRST_LOOKUP_TIMEOUT = 10.0
-"""The most seconds for which documents wait until their new hosts have been looked up."""
+"""The maximum seconds for which documents wait until their new hosts have been looked up."""
 
 MAX_TOUCHED = 1000
 """If a publication concerns more documents than this, the status of every document counts as changed."""
@@ -280,14 +280,14 @@ class PublishLoop:
     async def _publish_health(self) -> None:
         """Publishes new verdicts, resolutions and demand, if there are any."""
         resolutions = self._hosts.resolutions
-        is_resolved_anew = resolutions is not self._publisher.current.resolutions
-        if is_resolved_anew:
+        has_new_resolutions = resolutions is not self._publisher.current.resolutions
+        if has_new_resolutions:
             self._checks.use_resolutions(resolutions)
             self._publisher.resolutions = resolutions
         has_verdicts = bool(self._checks.changed or self._publisher.held)
         self._publisher.demand = self._agreement.newest.demand
         has_new_demand = self._publisher.demand is not self._publisher.compiled.demand
-        if has_verdicts or is_resolved_anew or has_new_demand:
+        if has_verdicts or has_new_resolutions or has_new_demand:
             changed = self._checks.pop_changed_addresses()
             await uninterrupted(self._publisher.publish_health(self._checks.health.verdicts, changed))
         if has_verdicts:

@@ -193,7 +193,8 @@ class Publisher:
             compiled = before.compiler.recompile(before.compiled, config, current, keys)
             return keys | compiled.spill_keys, EngineState(before.compiler, current, compiled, current)
 
-        work = _count_domains(decisive, config) + self._count_resolved(config) + before.compiled.spill.competitions.size
+        work = _count_domains(decisive, config) + self._count_resolved(config)
+        work += before.compiled.spill.competitions.size
         keys, after = await off_loop(recompile, work)
         changes: FirstChanges | None = None
         if brake.per_cent is not None:

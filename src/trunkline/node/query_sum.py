@@ -12,7 +12,7 @@ from trunkline.health.demand import Counts, Lines
 from trunkline.node.query_rates import MIN_COUNTED_SECONDS, WINDOW, Counted, QueryMeter, Sources
 
 MAX_READING_INTERVAL = 10.0
-"""The most seconds between two readings of a node."""
+"""The maximum seconds between two readings of a node."""
 
 MISSING_AFTER = 25.0
 """The age in seconds at which the reading of a node counts as missing. It allows for a restart of that node, whose next
@@ -23,7 +23,7 @@ MAX_READING_DELAY = 3.0
 sum."""
 
 MAX_SHARED_COUNTERS = 200_000
-"""The most counters in a reading, one for each line of each access domain. That is about one megabyte."""
+"""The maximum number of counters in a reading, about one megabyte. Each line of each access domain has a counter."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,8 +40,11 @@ class Reading:
     counted: Counted
 
     def weight(self, now: float) -> float:
-        """The share of these queries that still count. If no newer reading comes, they leave the window as the queries
-        of a node that has stopped do. Meanwhile they appear at the nodes that resolvers turn to, so the sum stays."""
+        """The share of these queries that still count.
+
+        If no newer reading comes, the share falls to zero within WINDOW. If the node has stopped, its queries appear at
+        the other nodes at the same pace, so the sum stays the same.
+        """
         delay = max(now - self.taken_at - self.interval - MAX_READING_DELAY, 0.0)
         return max(1 - delay / WINDOW, 0.0)
 
@@ -73,7 +76,7 @@ class QuerySum:
         """When each other node was first seen in the list of nodes; None until that list is read."""
         self._lock = Lock()
         self._last_sum: tuple[Counted, Mapping[str, Reading], Counted] | None = None
-        """The own queries and the readings that were added up last, and their sum."""
+        """The local queries and the readings that were added up last, and their sum."""
 
     @property
     def other_nodes(self) -> list[str]:
@@ -93,12 +96,16 @@ class QuerySum:
         return known is None or (reading.number != known.number and reading.taken_at > known.taken_at)
 
     def silences(self) -> dict[str, float]:
-        """The age in seconds of each other node's reading. Without a reading, the seconds since this node has started,
-        or since the other has joined."""
+        """For each other node, the age of its reading in seconds.
+
+        A node without a reading has been silent since it joined, or since this node started if that is later.
+        """
         now = self.clock()
         known_since = self._known_since
-        joined_at = now if known_since is not None else self._started
-        known_since = {name: (known_since or {}).get(name, joined_at) for name in self.other_nodes}
+        if known_since is None:
+            known_since = dict.fromkeys(self.other_nodes, self._started)
+        else:
+            known_since = {name: known_since.get(name, now) for name in self.other_nodes}
         self._known_since = known_since
         taken_at = {name: reading.taken_at for name, reading in self.readings.items()}
         return {name: now - taken_at.get(name, since) for name, since in known_since.items()}
@@ -121,7 +128,8 @@ class QuerySum:
             return local
         readings = self.readings
         missing = tuple(name for name, age in silences.items() if name not in readings or age >= MISSING_AFTER)
-        sources = Sources(local, tuple(sorted({self.name, *silences}.difference(missing))), missing)
+        counted_nodes = {self.name, *silences}.difference(missing)
+        sources = Sources(local, tuple(sorted(counted_nodes)), missing)
         with self._lock:
             if self._last_sum:
                 last_local, last_readings, last_sum = self._last_sum
@@ -134,6 +142,7 @@ class QuerySum:
     def _add_up(self, local: Counted, readings: Mapping[str, Reading], others: Collection[str]) -> Counted:
         now = self.clock()
         parts = [(readings[name].counted, readings[name].weight(now)) for name in others if name in readings]
+        # Just after a restart, the last reading of the former process stands in for the local queries.
         before_restart = readings.get(self.name)
         if local.seconds < MIN_COUNTED_SECONDS and before_restart and before_restart.counted.seconds > local.seconds:
             parts.append((before_restart.counted, before_restart.weight(now)))

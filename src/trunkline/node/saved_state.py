@@ -78,7 +78,11 @@ def _demand_rows(agreed: AgreedDemand) -> Iterator[Row]:
 
 
 def _read_demand(body: Mapping[str, Any], groups: Iterable[Mapping[str, Any]]) -> AgreedDemand:
-    rates = {(key, tuple(group["lines"])): tuple(row) for group in groups for key, row in group["rates"].items()}
+    rates = {}
+    for group in groups:
+        lines = tuple(group["lines"])
+        for key, rates_by_line in group["rates"].items():
+            rates[key, lines] = tuple(rates_by_line)
     return AgreedDemand(Version(*body["version"]), Demand(rates, body["capacities"]))
 
 
@@ -91,9 +95,11 @@ def _host_row(news: HostNews) -> Row:
 
 def _read_lookup(row: Mapping[str, Any]) -> Lookup:
     fields = {name: row[name] for name in Lookup.__slots__ if name in row}
-    fields.update(host=Host(*row["host"]), ips=tuple(row["ips"]), denied=tuple(row["denied"]))
-    fields.update(former_ips=tuple(row.get("former_ips", ())))
-    fields.update(failure=read_reason(row["failure"], "") if row["failure"] else None)
+    fields["host"] = Host(*row["host"])
+    fields["ips"] = tuple(row["ips"])
+    fields["denied"] = tuple(row["denied"])
+    fields["former_ips"] = tuple(row.get("former_ips", ()))
+    fields["failure"] = read_reason(row["failure"], "") if row["failure"] else None
     return Lookup(**fields)
 
 

@@ -36,8 +36,8 @@ SPARSE_KINDS = {
     SeriesKind.ADDRESS_TOTAL_QUERIES: TOTAL_SECONDS,
     SeriesKind.POOL_TOTAL_QUERIES: TOTAL_SECONDS,
 }
-"""The kinds of series that get no entry for a step without queries. So they cannot use their own divisors. Each has the
-key of the series whose divisors it uses instead."""
+"""The kinds of series that get no entry for a step without queries. So they cannot use their own divisors. Each is
+mapped to the key of the series whose divisors it uses instead."""
 
 FLOAT_BYTES = array("f").itemsize
 

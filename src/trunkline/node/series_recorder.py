@@ -173,7 +173,7 @@ def divided_sums(counts: Counts, published: EngineState, seconds: float) -> dict
 
 
 def total_sums(counted: Counted, published: EngineState, seconds: float) -> dict[SeriesKind, Sums]:
-    """The queries that each address and pool gets from all nodes in `seconds`. Empty if a node's are missing."""
+    """The queries that each address and pool gets from all nodes in `seconds`. Empty if any node is missing."""
     if counted.missing:
         return {}
     divided = divide(counted.counts, published.compiled, published.compiler.table)

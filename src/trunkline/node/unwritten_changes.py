@@ -60,9 +60,7 @@ class UnwrittenChanges:
         """The documents of `config` with these changes."""
         put = [change.document for change in self.by_key.values() if change.document]
         deleted = [key for key, change in self.by_key.items() if change.document is None]
-        if put or deleted:
-            config = config.changed(put, deleted, config.revision)
-        return config
+        return config.changed(put, deleted, config.revision) if put or deleted else config
 
     def drop_written(self, written: Mapping[Key, UnwrittenChange], contents: Contents) -> None:
         """Drops the changes that are stored now. A change made during the write stays, and is written next."""

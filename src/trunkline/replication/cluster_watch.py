@@ -141,10 +141,8 @@ class ClusterWatch:
         except TrunklineError as error:
             log.warning(f"the configuration cannot be copied again: {error}")
         else:
-            async with (
-                self._node.writing,
-                self._node.documents.released(),
-            ):  # closes the store, then opens and reads it again
+            # This closes the store, then opens and reads it again.
+            async with self._node.writing, self._node.documents.released():
                 pass
         self._node.publishing.publish_all()
 

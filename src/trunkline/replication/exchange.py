@@ -120,9 +120,8 @@ class Exchange:
             self._has_demand_feature.clear()
         await self._share_table(sender.table_since)
         is_settled = not self._members.lagging(self._node.config.revision)
-        has_changed = await self._node.change_feed.wait_for_change(
-            changes, HEARTBEAT if is_settled else self._lag_interval
-        )
+        timeout = HEARTBEAT if is_settled else self._lag_interval
+        has_changed = await self._node.change_feed.wait_for_change(changes, timeout)
         if is_settled or has_changed:
             self._lag_interval = REPORT_INTERVAL
         else:

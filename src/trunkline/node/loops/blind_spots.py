@@ -29,7 +29,7 @@ FIRST_REPORT_TIMEOUT = 60.0
 """Seconds that a location has for its first report on a task. The checks of this node may also be late by this much."""
 
 CONTACT_TIMEOUT = 30.0
-"""Seconds after its last request for which an agent counts as running. It asks for its checks every 25 seconds."""
+"""An agent counts as running for this many seconds after its last request. It asks for its checks every 25 seconds."""
 
 MAX_NAMED_MONITORS = 5
 """The maximum number of monitors that a problem lists by name."""

@@ -60,7 +60,8 @@ class DisabledNameWatch(Loop):
     def examine(self, samples: Sequence[Sample]) -> bool:
         """Notes the responses for disabled names. Returns whether the samples belong in the query log."""
         now = time.monotonic()
-        for sample in samples[:MAX_EXAMINED_SAMPLES] if self._disabled else ():
+        examined = samples[:MAX_EXAMINED_SAMPLES] if self._disabled else ()
+        for sample in examined:
             key = self._disabled_key(sample)
             if key and sample.answers:
                 self._unanswered_at.pop(key, None)
@@ -111,18 +112,19 @@ class DisabledNameWatch(Loop):
         name = name_text(wire)
         types = type_text(type_number), "CNAME"
         _, *parents = with_parents(name)
-        wildcards = [f"*.{parent}" for parent in parents] if sample.code == dns.rcode.NXDOMAIN or sample.answers else []
+        may_match_wildcard = sample.code == dns.rcode.NXDOMAIN or bool(sample.answers)
+        wildcards = [f"*.{parent}" for parent in parents] if may_match_wildcard else []
         keys = (f"{owner}/{type_}" for owner in (name, *wildcards) for type_ in types)
         return next((key for key in keys if key in self._disabled), None)
 
 
 def _is_negative(sample: Sample) -> bool:
-    """Whether a response without answers says that there are no records. One that a rate limit dropped does not."""
+    """Whether a response without answers says that there are no records. False if a rate limit has dropped it."""
     return sample.code == dns.rcode.NXDOMAIN or (sample.code == dns.rcode.NOERROR and sample.size > 0)
 
 
 def _sampling_for(rate: float) -> int:
-    """One of how many queries to sample. It is a power of four, so that it seldom changes."""
+    """The N for sampling one in N queries at this rate. It is a power of four, so that it seldom changes."""
     one_in = 1
     while rate / one_in > MAX_SAMPLES_PER_SECOND:
         one_in *= 4

@@ -27,7 +27,7 @@ class DnstapWatch(Loop):
         self._read_status = read_status
         self._had_error = False
         self._written_while_waiting: int | None = None
-        """The number of written messages at the last step, if others were waiting then."""
+        """The number of written messages at the last step, if more messages were waiting then."""
         self._lost = 0
         self._lost_before_problem = 0
         self._last_loss_at = -CLEAR_DELAY
@@ -50,7 +50,7 @@ class DnstapWatch(Loop):
             cause = _cause_of(status) if status.error else Reason("dnstap_behind")
             count = status.lost - self._lost_before_problem
             reason = Reason("dnstap_lost", destination=destination, count=count, cause=cause)
-            # A second subject sends a new alert when the messages no longer just wait.
+            # The further subject "lost" causes a new alert, even if one was sent about waiting messages.
             return Outcome(findings=[Finding(DNSTAP, reason, ("waiting", "lost"))])
         self._lost_before_problem = status.lost
         if is_failing:

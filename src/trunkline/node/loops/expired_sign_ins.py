@@ -14,7 +14,7 @@ GRACE_PERIOD = 86_400.0
 
 
 class ExpiredSignIns(StoreLoop):
-    """Requests with such a token are refused whether or not this loop has run."""
+    """Only tidies up: requests with these tokens are refused whether or not this loop has run."""
 
     name = "expired sign-ins"
     triggers = frozenset({Trigger.DOCUMENTS})

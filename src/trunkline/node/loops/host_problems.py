@@ -13,6 +13,7 @@ from trunkline.node.problems import HOSTS_UNRESOLVED, Finding
 from trunkline.reasons.reason import Reason
 
 MAX_NAMED_HOSTS = 3
+"""The maximum number of hosts that the problem lists by name."""
 
 FAILURE_LIFETIME = 60.0
 """A failed lookup stops being a problem if it is not repeated for this many seconds. That happens when its line or its
@@ -34,7 +35,9 @@ class HostProblems(Loop):
         """Reports all hosts in one problem, with the first cause of each."""
         causes: dict[str, Reason] = {}
         for host in sorted(self._hosts.incomplete):
-            if self._hosts.usage[host].names and (cause := next(self._causes(host, now.wall), None)):
+            if not self._hosts.usage[host].names:
+                continue
+            if cause := next(self._causes(host, now.wall), None):
                 causes.setdefault(host.name, cause)
         if not causes:
             return Outcome()

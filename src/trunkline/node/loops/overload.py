@@ -81,8 +81,9 @@ class OverloadWatch(Loop):
         if counted.local.seconds < MIN_COUNTED_SECONDS:
             return []
         distribution = Distribution.of(counted, published.compiled, published.compiler.table)
-        loads = map(distribution.address, capacities.keys() & distribution.total.addresses.keys())
-        return list(filter(self._is_overloaded, loads))
+        queried_names = capacities.keys() & distribution.total.addresses.keys()
+        loads = [distribution.address(name) for name in queried_names]
+        return [load for load in loads if self._is_overloaded(load)]
 
     def _is_overloaded(self, load: Load) -> bool:
         return load.used > overload_threshold(spill_over=load.spill_over, is_overloaded=load.name in self._overloaded)

@@ -31,7 +31,7 @@ class QueryReadings(Loop):
             return Outcome()
         reading = await asyncio.to_thread(self._read)
         self.interval = reading.interval
-        # A reading of the first seconds says less than the one that the others have from the former process.
+        # In the first seconds, the last reading of the former process is more exact, so it is not replaced.
         is_starting = reading.taken_at - self._started < MIN_COUNTED_SECONDS
         if reading.counted.seconds >= MIN_COUNTED_SECONDS or not is_starting:
             self._queries.take([reading])
@@ -43,4 +43,5 @@ class QueryReadings(Loop):
         pause_for_cpu = (time.thread_time() - cpu_before) / WATCH_CPU_SHARE
         pause_for_size = sum(map(len, counted.counts.values())) / COUNTERS_PER_SECOND
         interval = min(max(MAX_SAMPLE_AGE, pause_for_cpu, pause_for_size), MAX_READING_INTERVAL)
-        return within_limit(Reading(self._queries.name, secrets.randbits(48), self._queries.clock(), interval, counted))
+        reading = Reading(self._queries.name, secrets.randbits(48), self._queries.clock(), interval, counted)
+        return within_limit(reading)

@@ -22,7 +22,7 @@ IDLE_INTERVAL = 10.0
 
 FOLLOW_INCREASES_AFTER = 300.0
 """Seconds for which the demand stays as it is while the figures of a node are missing. After that it may rise, because
-the queries that the remaining nodes count exist for certain."""
+the true demand is at least what the remaining nodes count."""
 
 
 class DemandSteps(Loop):
@@ -53,7 +53,7 @@ class DemandSteps(Loop):
         self._unused_since: float | None = None
 
     def stand_by(self) -> None:
-        """Forgets since when the shares have been the same. After taking over, this node then waits for a TTL."""
+        """Forgets when the shares last changed, so that this node waits for one TTL after it takes over."""
         self._pacer = Pacer()
         self._unused_since = None
 
@@ -74,7 +74,7 @@ class DemandSteps(Loop):
         return Outcome()
 
     def _without_spill_over(self, agreed: Demand, now: float) -> Demand | None:
-        """Drops a demand that is no longer used. That waits, because the configuration of this node may be behind."""
+        """Drops a demand that has been unused for WINDOW. The delay allows for a configuration that arrives late."""
         if self._unused_since is None:
             self._unused_since = now
         return NO_DEMAND if agreed and now - self._unused_since >= WINDOW else None
@@ -102,8 +102,11 @@ class DemandSteps(Loop):
 
 
 def _at_least(measured: Rates, agreed: Rates) -> Rates:
-    """The higher of the two rates for each line. If the lines of a name have changed, the two count the same clients
-    under different lines, so only the rates with the higher sum are kept."""
+    """The higher of the measured and the agreed rate, for each line of each access domain.
+
+    If the lines of an access domain have changed, the rates cannot be compared by line. The side with the higher sum is
+    then kept as a whole.
+    """
     measured_lines = Demand(measured).lines_by_key
     agreed_lines = Demand(agreed).lines_by_key
     higher: dict[tuple[str, Lines], Sequence[float]] = {}
@@ -113,13 +116,17 @@ def _at_least(measured: Rates, agreed: Rates) -> Rates:
         if new.keys() == old.keys():
             higher |= {name: tuple(map(max, rates, old[name])) for name, rates in new.items()}
         else:
-            higher |= max(old, new, key=lambda rates: sum(map(sum, rates.values())))
+            higher |= max(old, new, key=_total_rate)
     return higher
 
 
+def _total_rate(rates: Rates) -> float:
+    return sum(map(sum, rates.values()))
+
+
 class SpillPreparation(Loop):
-    """Lists the other addresses of all clients in advance, so that a failover does this only for the names that use the
-    failed server."""
+    """Finds in advance the addresses to which clients can spill over. A failover then has to find them only for the
+    names that use the failed server."""
 
     name = "spill_preparation"
     triggers = frozenset({Trigger.PUBLICATION})
@@ -142,7 +149,7 @@ class SpillPreparation(Loop):
 
 
 class MissingDemandWatch(Loop):
-    """Reports the nodes without whose figures spill-over cannot follow the demand."""
+    """Reports the nodes whose query counts are missing, because spill-over then cannot follow the demand."""
 
     name = "missing_demand"
     interval = 2.0

@@ -27,8 +27,8 @@ OVERLOAD_INTERVALS = 1.5
 """An overload must also last for this many intervals of the monitor, so that a second check has confirmed it."""
 
 IGNORED_INTERVALS = 2
-"""A senseless figure is reported for this many more intervals of its monitor, so that a server which sends one now and
-then is a single problem."""
+"""An invalid figure is reported for this many more intervals of its monitor. So a server that sends one now and then
+causes a single problem."""
 
 MAX_NAMED_FIGURES = 5
 """The maximum number of ignored figures that the problem lists."""
@@ -65,7 +65,7 @@ class StatedLoads(Loop):
         self._resolutions = resolutions
         self._on_change = on_change
         self.utilisation: Mapping[str, float] = {}
-        """The fresh and sensible utilisations by address; 1 is full."""
+        """The current, valid utilisations by address; 1 is full."""
         self.ignored: Mapping[str, Reason] = {}
         """By address, why a figure of its server is ignored."""
         self.overloads: Sequence[StatedOverload] = ()
@@ -79,7 +79,8 @@ class StatedLoads(Loop):
         config = self._config()
         intervals = self._intervals.of((config.addresses, config.monitors), partial(_intervals_by_address, config))
         addresses = [config.addresses[name] for name in intervals]
-        loads = await off_loop(partial(self._read, addresses, config, self._resolutions(), now.wall), len(addresses))
+        read_loads = partial(self._read, addresses, config, self._resolutions(), now.wall)
+        loads = await off_loop(read_loads, len(addresses))
         shown_before = self._shown()
         self.utilisation = {name: load.utilisation for name, load in loads.items() if load.utilisation is not None}
         enabled_loads = {name: load for name, load in loads.items() if config.addresses[name].enabled}
@@ -95,7 +96,9 @@ class StatedLoads(Loop):
         loads = {}
         for address in addresses:
             tasks = tasks_of(address, config, resolutions)
-            reports = [report for task in tasks for report, counts in self._health.reports_on(task, now) if counts]
+            reports = []
+            for task in tasks:
+                reports += [report for report, is_current in self._health.reports_on(task, now) if is_current]
             loads[address.name] = stated_load(reports, config.monitors, now)
         return loads
 
