@@ -51,11 +51,11 @@ async def _measure(folder: Path, port: int) -> None:
 async def _listen(node: Node) -> tuple[list[float], float, float]:
     """The delay of each check, the CPU time and the elapsed time, in seconds."""
     lags: list[float] = []
-    node.scheduler.late = lambda task, seconds: lags.append(seconds)
+    node.checks.scheduler.late = lambda task, seconds: lags.append(seconds)
     began = time.perf_counter()
     worked = time.process_time()
     await asyncio.sleep(MEASURED_SECONDS)
-    node.scheduler.late = lambda task, seconds: None
+    node.checks.scheduler.late = lambda task, seconds: None
     return lags, time.process_time() - worked, time.perf_counter() - began
 
 

@@ -196,7 +196,7 @@ async def run_node(folder: Path, port: int, hanging: Sequence[int]) -> None:
         tune_gc()  # as `trunkline serve` does
         delays: list[float] = []
         checks = 0
-        node.scheduler.late = lambda task, seconds: delays.append(seconds)
+        node.checks.scheduler.late = lambda task, seconds: delays.append(seconds)
         print("ready", flush=True)
         while True:
             await asyncio.sleep(0.5)
