@@ -77,7 +77,7 @@ class HttpConnection:
         self.url = shown_url(self._base)
         if url.startswith(UNIX):
             self._base = "http://localhost"
-            transport = transport or httpx.HTTPTransport(uds=url.removeprefix(UNIX))
+            transport = transport or httpx.HTTPTransport(uds=url.removeprefix(UNIX), verify=_ssl_context(url))
         self._http = httpx.Client(
             timeout=httpx.Timeout(timeout, connect=min(timeout, 5.0)),
             transport=transport,
