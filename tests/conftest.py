@@ -20,7 +20,7 @@ from trunkline.runtime import supervise
 SLOW_FOLDERS = ("guides", "stories", "secondaries", "bench")
 """All tests of these folders have the marker `slow`."""
 
-FIRST_FOLDERS = ("console", *SLOW_FOLDERS, "cli", "api", "replication", "line_tables", "node", "imports")
+FIRST_FOLDERS = ("console", *SLOW_FOLDERS, "cli", "api", "replication", "line_tables", "node", "imports", "providers")
 """The folders with the longest files start first, so that no process is left alone with such a file at the end."""
 
 gc.disable()  # until the tests are collected: what their modules load stays in use

@@ -33,7 +33,7 @@ PAGES = ("/zones", "/lines", "/probe", "/simulate", "/zones/example.com")
 def page_of(port: int) -> int:
     """The status of the page to log in at, 0 while nothing listens."""
     try:
-        return httpx.get(f"http://127.0.0.1:{port}/login", trust_env=False).status_code
+        return httpx.get(f"http://127.0.0.1:{port}/login", trust_env=False, verify=False).status_code
     except httpx.TransportError:
         return 0
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 import re
 from collections.abc import Iterator
+from functools import cache
 from pathlib import Path
 
 from trunkline.api.app import create_app
@@ -38,6 +39,8 @@ ALLOWED = re.compile("|".join(PUBLIC))
 
 
 def former_terms(line: str) -> list[str]:
+    if not TERM.search(line):  # ALLOWED is much slower
+        return []
     return [match[0] for match in TERM.finditer(ALLOWED.sub("", line))]
 
 
@@ -97,14 +100,16 @@ GENERATED = ROOT / "docs" / "performance.md"
 GUIDES = {*ROOT.glob("README*.md"), *ROOT.glob("docs/*.md"), *ROOT.glob("docs/zh-CN/*.md")} - {GENERATED}
 
 
+@cache
+def compiled(pattern: str) -> re.Pattern[str]:
+    """An English pattern matches only whole words."""
+    return re.compile(rf"\b({pattern})\b" if pattern.isascii() else pattern, re.IGNORECASE)
+
+
 def avoided_words(text: str, avoided: dict[str, str] = NOT_IN_GUIDES) -> dict[str, str]:
     """The avoided words of a text, with what to write instead."""
     prose = QUOTED.sub("…", text)
-    return {
-        match[0]: better
-        for pattern, better in avoided.items()
-        for match in re.finditer(rf"\b({pattern})\b" if pattern.isascii() else pattern, prose, re.IGNORECASE)
-    }
+    return {match[0]: better for pattern, better in avoided.items() for match in compiled(pattern).finditer(prose)}
 
 
 def test_guides_use_standard_terms() -> None:

@@ -108,7 +108,8 @@ class Traffic:
 def decisions(node: Node) -> int:
     """The number of decisions that led to the node's agreed demand."""
     headers = {"Authorization": f"Bearer {(node.state / 'token').read_text().strip()}"}
-    response = httpx.post(f"http://127.0.0.1:{node.http}/v1/replication/demand", json={}, headers=headers, timeout=60)
+    url = f"http://127.0.0.1:{node.http}/v1/replication/demand"
+    response = httpx.post(url, json={}, headers=headers, timeout=60, verify=False)
     return response.raise_for_status().json()["version"][0]
 
 

@@ -49,7 +49,7 @@ def running_etcd(folder: Path, port: int = 0, **more: str) -> Iterator[str]:
 
 def _is_healthy(url: str) -> bool:
     try:
-        return httpx.get(f"{url}/health").json()["health"] == "true"
+        return httpx.get(f"{url}/health", verify=False).json()["health"] == "true"
     except (httpx.HTTPError, ValueError):
         return False
 
@@ -58,7 +58,7 @@ class Operator:
     """Changes users and roles of etcd."""
 
     def __init__(self, url: str) -> None:
-        self._http = httpx.Client(base_url=url)
+        self._http = httpx.Client(base_url=url, verify=False)
         self._token = ""
 
     def post(self, path: str, **body: Any) -> Any:

@@ -17,7 +17,10 @@ TIMEOUT = 120.0
 """Seconds after which a waiting test fails. This is far longer than a busy machine needs."""
 
 PROCESS_POLL_INTERVAL = 0.02
-"""Seconds between two reads of `eventually`, each of which is often a request to another process."""
+"""Seconds between the first reads of `eventually`, each of which is often a request to another process."""
+
+MAX_PROCESS_POLL_INTERVAL = 0.1
+"""Seconds between its reads in a long wait, where frequent reads would only take CPU time from other tests."""
 
 TASK_POLL_INTERVAL = 0.005
 """Seconds between two reads of `wait_until`, during which the other tasks run."""
@@ -26,12 +29,14 @@ TASK_POLL_INTERVAL = 0.005
 def eventually(read: Callable[[], T], is_expected: Callable[[T], object] = bool) -> T:
     """Blocks until `read` returns an expected value. After the timeout, the test fails with the last value."""
     deadline = time.monotonic() + TIMEOUT
+    interval = PROCESS_POLL_INTERVAL
     while True:
         value = read()
         if is_expected(value):
             return value
         assert time.monotonic() < deadline, f"still {value!r} after {TIMEOUT:g} s"
-        time.sleep(PROCESS_POLL_INTERVAL)
+        time.sleep(interval)
+        interval = min(interval * 1.1, MAX_PROCESS_POLL_INTERVAL)
 
 
 async def wait_until(read: Callable[[], T | Awaitable[T]], is_expected: Callable[[T], object] = bool) -> T:
