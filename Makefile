@@ -20,7 +20,7 @@ IN_LOAD := cd bench/load && cargo
 SITE_VENV := .cache/site-tools
 SITE_TOOLS := $(SITE_VENV)/.installed
 
-.PHONY: help install run carriers cluster demo test-carriers dist release test-packages test-upgrade test-rolling-upgrade image test-image test test-all test-python test-engine test-load check lint lint-engine lint-benches lint-load lint-python types bench performance browser tools screenshots measure faults cluster-faults secondaries fuzz fuzz-api docs site requirements audit clean
+.PHONY: help install run carriers cluster demo test-carriers dist release test-packages test-upgrade test-rolling-upgrade image test-image test test-all build-tests test-python test-engine test-load check lint lint-engine lint-benches lint-load lint-python types bench performance browser tools screenshots measure faults cluster-faults secondaries fuzz fuzz-api docs site requirements audit clean
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## ' Makefile | sed -E 's/:[^#]*## /\t/' | expand -t 20
@@ -68,6 +68,12 @@ test: install ## run the quick tests, Python's in WORKERS processes and the engi
 test-all: WORKERS ?= 6
 test-all: install $(SITE_TOOLS) ## run the quick tests and the slow ones: browser, stories, guides, other servers; `make tools` installs what they need
 	@$(MAKE) --no-print-directory --jobs 3 test-python test-engine test-load WORKERS=$(WORKERS)
+
+# Builds what `test-all` needs, and runs no test. Collecting caches the bytecode, which each worker would compile itself.
+build-tests: install $(SITE_TOOLS)
+	$(BIN)/pytest --collect-only --quiet | tail -n 3
+	$(IN_ENGINE) test --locked --quiet --lib --no-run
+	$(IN_LOAD) test --locked --quiet --no-run
 
 test-python: install
 	$(BIN)/pytest --numprocesses $(or $(WORKERS),auto) --dist loadfile --no-loadscope-reorder -m "$(MARKERS)"
