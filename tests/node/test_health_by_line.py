@@ -25,6 +25,7 @@ from trunkline.node.loops.location_lines import LocationLines
 from trunkline.node.loops.loop import Now
 from trunkline.results.checks import TaskState
 from trunkline.scenarios.presets import read_scenario
+from trunkline.snapshot.incidents import find_incidents
 from trunkline.steering.ranking import MIN_GAIN_DURATION
 
 pytestmark = pytest.mark.anyio
@@ -85,6 +86,25 @@ async def test_the_brake_holds_a_change_on_one_line_also_after_a_restart(tmp_pat
     async with harness.running():
         await harness.first_checks()
         assert (harness.query(ONE, MOBILE), harness.query(ONE, TELECOM)) == (RIGHT, LEFT)
+
+
+@pytest.mark.parametrize("later_locations", ["t", "tu"])
+async def test_a_failure_that_the_brake_holds_after_the_first_line_has_moved_is_shown_as_held(
+    tmp_path, later_locations
+):
+    harness = await started(tmp_path)
+    async with harness.running():
+        await all_up(harness)
+        await cut_mobile(harness)
+        await harness.put(Settings(by_line=True, brake=Brake(per_cent=1)))
+        report(harness, "left", later_locations, TaskState.ALERT)
+        await wait_until(lambda: harness.node.publisher.held)
+        assert (harness.query(ONE, MOBILE), harness.query(ONE, TELECOM)) == (RIGHT, LEFT)
+        published = harness.node.published
+        [incident] = find_incidents(published.compiled, published.availability, published.current.addresses)
+        assert (incident.name, incident.state) == ("left", "held")
+        assert "still get left" in incident.effect
+        assert "mobile now get right" in incident.effect
 
 
 async def test_plan_and_scenarios_show_what_the_setting_would_do(tmp_path):

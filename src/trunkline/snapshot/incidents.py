@@ -68,7 +68,10 @@ def find_incidents(compiled: Compiled, availability: Availability, held: Mapping
     config = compiled.config
     addresses = dict(_address_causes(config, availability.addresses, held))
     pools = dict(_pool_causes(config))
-    address_effects, pool_effects = EffectFinder(compiled, availability, addresses).effects(addresses, pools)
+    held_names = [name for name, cause in addresses.items() if cause.state == "held"]
+    address_effects, pool_effects = EffectFinder(compiled, availability, addresses, held_names).effects(
+        addresses, pools
+    )
     degraded = {name: cause for name, cause in _degraded(availability.addresses) if name not in addresses}
     degraded_effects, _ = EffectFinder(compiled, availability, degraded).effects(degraded)
     address_effects |= degraded_effects
@@ -127,14 +130,23 @@ def _address_causes(
 ) -> Iterator[tuple[str, _Cause]]:
     """Addresses that are enabled and not available for all or some lines, and those that the brake keeps in answers."""
     for name, status in statuses.items():
-        if status.is_split:
+        current = held.get(name)
+        if current and _fails_for_more_clients(current, status):
+            down_lines = current.down_lines if current.is_split else ()
+            yield name, _Cause("held", Reason("held_failing", cause=current.reason), down_lines)
+        elif status.is_split:
             yield name, _Cause("down", status.reason, status.down_lines)
-        elif status.available:
-            current = held.get(name)
-            if current and (current.is_split or (current.health is Health.EXCEPTIONAL and not current.available)):
-                yield name, _Cause("held", Reason("held_failing", cause=current.reason), current.down_lines)
-        elif config.addresses[name].enabled:
+        elif not status.available and config.addresses[name].enabled:
             yield name, _address_cause(name, status, config)
+
+
+def _fails_for_more_clients(current: Status, published: Status) -> bool:
+    """Whether an address now fails for clients for whom it is available by its `published` status."""
+    if current.is_split and published.is_split:
+        has_new_down_lines = not set(current.down_lines) <= set(published.down_lines)
+        return has_new_down_lines or (published.available and not current.available)
+    fails = current.is_split or (current.health is Health.EXCEPTIONAL and not current.available)
+    return fails and (published.available or published.is_split)
 
 
 def _degraded(statuses: Mapping[str, Status]) -> Iterator[tuple[str, _Cause]]:
@@ -291,12 +303,18 @@ class _Group:
 
 
 class EffectFinder:
-    """Finds the effects of the addresses in `down`, which are not available or are served although checks fail."""
+    """Finds the effects of the addresses in `down`, which are not available or are served although checks fail.
 
-    def __init__(self, compiled: Compiled, availability: Availability, down: Collection[str]) -> None:
+    `held` are those of them that the brake keeps in the answers of some or all lines.
+    """
+
+    def __init__(
+        self, compiled: Compiled, availability: Availability, down: Collection[str], held: Collection[str] = ()
+    ) -> None:
         self._compiled = compiled
         self._config = compiled.config
         self._down = frozenset(down)
+        self._held_by_brake = frozenset(held)
         self._availability = availability
         self._usual_by_competition: dict[str, Sequence[Choices]] = {}
         """The usual choices of all competitors, by the first address of their competition."""
@@ -407,7 +425,8 @@ class EffectFinder:
     def _held(self) -> frozenset[str]:
         """The addresses that are still in answers although their checks fail."""
         statuses = self._availability.addresses
-        return frozenset(name for name in self._down if statuses[name].available and not statuses[name].is_split)
+        on_all_lines = (name for name in self._down if statuses[name].available and not statuses[name].is_split)
+        return self._held_by_brake.union(on_all_lines)
 
     @cached_property
     def _usual_availability(self) -> Availability:
