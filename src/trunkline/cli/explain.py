@@ -228,7 +228,8 @@ def _failures(result: Simulation) -> Iterator[tuple[str, str | Text]]:
     if result.unnoticed:
         yield "undetected", Text(f"{', '.join(result.unnoticed)}: no monitor would notice", "yellow")
     if result.brake:
-        yield "brake", Text(f"would hold all changes until it is released: {result.brake}", "yellow")
+        yield "brake", Text(f"would hold the changes until it is released: {result.brake}", "yellow")
+        yield "", "checks detect failures one after the other, so the first answers may still change"
 
 
 def references(
