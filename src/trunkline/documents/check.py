@@ -64,7 +64,7 @@ _PLAIN_DOMAIN_NAME = re.compile(r"(?:\*\.)?[a-z0-9_.-]*[a-z]")
 """Matches most valid domain names, but no URL, IP address or misplaced wildcard."""
 
 
-def check(config: Config, known_lines: Container[str], changed: Iterable[Key] | None = None) -> list[Problem]:
+def check(config: Config, known_lines: Container[str], changed: Collection[Key] | None = None) -> list[Problem]:
     """Every problem between the documents of a config. `known_lines` are the codes of the built-in lines.
 
     With `changed`, only the documents that these changes can affect are checked. Each problem names its source by the
@@ -175,11 +175,10 @@ def _monitor_problems(monitor: Monitor, config: Config) -> FieldProblems:
     yield from _above_limit("", len(referrers), "references_per_monitor", config)
 
 
-def _address_problems(address: Address, config: Config) -> FieldProblems:
-    if address.monitors:
-        yield from _task_list_problems(address, config)
+def _address_problems(address: Address, config: Config) -> Iterable[FieldProblem]:
     referrers = config.pools_of_address.get(address.name, ())
-    yield from _above_limit("", len(referrers), "references_per_address", config)
+    limit_problems = _above_limit("", len(referrers), "references_per_address", config)
+    return chain(_task_list_problems(address, config), limit_problems) if address.monitors else limit_problems
 
 
 def _task_list_problems(address: Address, config: Config) -> FieldProblems:
@@ -309,11 +308,11 @@ def _above_limit(field: str, count: int, setting: str, config: Config) -> Sequen
     return ()
 
 
-def _affected(config: Config, changed: Iterable[Key] | None) -> Iterable[Document]:
+def _affected(config: Config, changed: Collection[Key] | None) -> Iterable[Document]:
     """The documents that the changes can affect, or all documents if `changed` is None."""
-    keys = None if changed is None else set(changed)
-    if keys is None or any(kind in KINDS_AFFECTING_ALL for kind, _ in keys):
+    if changed is None or any(kind in KINDS_AFFECTING_ALL for kind, _ in changed):
         return config.documents.values()
+    keys = set(changed)
     affected = config.dependents(keys)
     for key in keys:
         if key in config.documents:

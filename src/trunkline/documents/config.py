@@ -350,6 +350,8 @@ class Config:
             if kind in REFERRER:  # much faster than `referrers` for very many documents
                 referrers = self._index.referrers[kind]
                 dependent_names = names.setdefault(REFERRER[kind], {})
+                if self.of_kind(REFERRER[kind]).keys() <= dependent_names.keys():
+                    continue  # all possible referrers are listed already, as after an import
                 for name in names[kind]:
                     for referrer in referrers.get(name, ()):
                         dependent_names[referrer] = None

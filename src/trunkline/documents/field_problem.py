@@ -73,12 +73,14 @@ def internal_error(error: Exception) -> Reason:
     return Reason("internal_error", error=f"{type(error).__name__}{position}")
 
 
-def run_rule(rule: Callable[..., Iterable[FieldProblem]], *arguments: Any) -> FieldProblems:
-    """Yields the problems from `rule(*arguments)`. If the rule raises an exception, that becomes one more problem."""
+def run_rule(rule: Callable[..., Iterable[FieldProblem]], *arguments: Any) -> list[FieldProblem]:
+    """The problems from `rule(*arguments)`. If the rule raises an exception, that becomes one more problem."""
+    problems: list[FieldProblem] = []
     try:
-        yield from rule(*arguments)
+        problems += rule(*arguments)  # keeps the problems that were yielded before an exception
     except Exception as error:
-        yield FieldProblem("", internal_error(error))
+        problems.append(FieldProblem("", internal_error(error)))
+    return problems
 
 
 def problems_of(error: Exception, source: str) -> Sequence[Problem]:

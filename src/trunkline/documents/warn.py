@@ -87,9 +87,10 @@ def _warnings_of_document(
     return ()
 
 
-def _warnings_of_address(address: Address) -> FieldProblems:
+def _warnings_of_address(address: Address) -> Sequence[FieldProblem]:
     if address.mode == "auto" and address.manual_status == "unavailable":
-        yield FieldProblem("manual_status", Reason("manual_status_ignored"))
+        return [FieldProblem("manual_status", Reason("manual_status_ignored"))]
+    return ()
 
 
 def _warnings_of_pool(pool: Pool, config: Config) -> FieldProblems:

@@ -61,7 +61,7 @@ def body_of(document: Document) -> Body:
 def stored_body_of(document: Document) -> Body:
     """A document as the JSON object from which `document_of` makes it again."""
     body = document.without_defaults()
-    if isinstance(document, Settings):
+    if type(document) is Settings:
         body["limits"] = body.get("limits", {}) | {name: getattr(document.limits, name) for name in UNSTORED_LIMITS}
     return body
 

@@ -126,8 +126,10 @@ def read_raw(raw_documents: Iterable[RawDocument], problems: Sequence[Problem] =
             continue
         document = parsed.document
         first = by_key.setdefault((document.kind, document.key), parsed)
+        if first is parsed:
+            continue
         is_shared_line = isinstance(document, CustomLine) and document == first.document
-        if first is not parsed and not is_shared_line:
+        if not is_shared_line:
             document_problems.append(duplicate(document, raw.locate(()), first))
     if problems or document_problems:
         raise DocumentError([*problems, *document_problems])
@@ -158,14 +160,18 @@ def read_document(model: type[P], data: Any, locate: Callable[[Path], str], *, i
         reason = Reason("not_a_document", given=short_repr(data))
         section = f"{getattr(model, 'kind', '')}s"
         raise DocumentError([Problem(locate(()), "", hidden(reason) if is_secret((section,)) else reason)])
-    concrete_model = model.model_for(data) if issubclass(model, Document) else model
-    long_values = () if is_short else values_too_long(concrete_model, data)
+    long_values = () if is_short else values_too_long(_concrete_model(model, data), data)
     if long_values:
         raise DocumentError([Problem(locate(path), shown_path(path), reason) for path, reason in long_values])
     try:
         return model.model_validate(data).compact()
     except ValidationError as error:
-        raise DocumentError([*_problems(concrete_model, error.errors(), locate)]) from None
+        raise DocumentError([*_problems(_concrete_model(model, data), error.errors(), locate)]) from None
+
+
+def _concrete_model(model: type[Part], data: Mapping[str, Any]) -> type[Part]:
+    """The class that validates the data. For example, a monitor has a class for each protocol."""
+    return model.model_for(data) if issubclass(model, Document) else model
 
 
 def _problems(model: type[Part], errors: Sequence[Any], locate: Callable[[Path], str]) -> Iterator[Problem]:
