@@ -21,12 +21,13 @@ def answer_of(choice: Choice, *, names_apart: bool) -> Answer:
     """
     if choice.draw in WITHOUT_RECORDS:
         return Answer(choice.draw, (), (), choice.ttl)
+    if len(choice.pools) == 1:
+        return Answer(Draw.ALL, (_group(choice.pools[0], names_apart),), (), choice.ttl)
     groups = [_group(pool, names_apart) for pool in choice.pools]
-    if len(groups) > 1:
-        if choice.draw.is_weighted:
-            weights = tuple(pool.weight for pool in choice.pools)
-            return Answer(choice.draw, tuple(groups), weights, choice.ttl, _keys(choice.draw, "pool", choice.pools))
-        groups = _each_record_once(groups)
+    if groups and choice.draw.is_weighted:
+        weights = tuple(pool.weight for pool in choice.pools)
+        return Answer(choice.draw, tuple(groups), weights, choice.ttl, _keys(choice.draw, "pool", choice.pools))
+    groups = _each_record_once(groups)
     return Answer(choice.draw if len(groups) > 1 else Draw.ALL, tuple(groups), (), choice.ttl)
 
 

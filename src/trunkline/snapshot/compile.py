@@ -394,9 +394,10 @@ def _served(views: Views, grouping: Grouping, choices: Choices, domain: AccessDo
     """
     numbers: dict[Answer, int] = {}
     number_of: dict[int, int] = {}  # the number of each choice's answer, by id(), because hashing a choice is slow
+    names_apart = domain.type != "CNAME"
     for choice in choices.values():
         if id(choice) not in number_of:
-            answer = answer_of(choice, names_apart=domain.type != "CNAME")
+            answer = answer_of(choice, names_apart=names_apart)
             number_of[id(choice)] = numbers.setdefault(answer, len(numbers))
     answer_of_view = [number_of[id(choices[view])] for view in views.distinct]
     return Served(choices, views.plan(answer_of_view, grouping), tuple(numbers))

@@ -30,6 +30,8 @@ Owner = AccessDomain | Pool
 AnswerKey = tuple[SharedSettings, str | None, tuple[str, ...] | None, tuple[LineOrder, ...]]
 """Settings of access domains with the stored state that their answers depend on; see `answer_key`."""
 
+_LIST_ORDER = attrgetter("serial", "name")
+
 
 def pool_members(domain: AccessDomain, config: Config, statuses: Mapping[str, Status]) -> list[Member]:
     """The enabled pools of an access domain that have an enabled address, ordered by serial and name."""
@@ -80,10 +82,18 @@ class CandidateList:
         return _successive_picks(self._policy.name, tuple(self._members), self._input(line, parent_lines))
 
     def _input(self, line: str | None, parent_lines: bool) -> PolicyInput:
-        wider = ancestors(line) if line and parent_lines else ()
         if order := self._orders.get(line or DEFAULT):
-            return PolicyInput(line, order.active, wider, order.members)
-        return PolicyInput(line, self._active, wider, (), self._sticky)
+            return _policy_input(line, parent_lines, order.active, order.members, sticky=False)
+        return _policy_input(line, parent_lines, self._active, (), self._sticky)
+
+
+@lru_cache(4096)
+def _policy_input(
+    line: str | None, parent_lines: bool, active: str | None, order: tuple[str, ...], sticky: bool
+) -> PolicyInput:
+    """The input of a policy for a line. It is cached, because most lists have the same one."""
+    wider = ancestors(line) if line and parent_lines else ()
+    return PolicyInput(line, active, wider, order, sticky)
 
 
 @lru_cache(4096)
@@ -159,7 +169,8 @@ def _members(kind: Literal["pool", "address"], refs: Iterable[Share], statuses: 
         status = statuses[name]
         down = None if status.available else status.reason
         members.append(Member(name, ref.serial, ref.weight, canonical_lines(ref.lines), down, kind))
-    return sorted(members, key=attrgetter("serial", "name"))
+    members.sort(key=_LIST_ORDER)
+    return members
 
 
 @lru_cache(4096)
