@@ -91,6 +91,7 @@ def test_the_demo_runs_beside_another_node_and_its_commands_work(tmp_path: Path)
             shown = "".join(takewhile(lambda line: not line.startswith("Ctrl-C"), demo.stdout))
             (probe,) = re.findall(r"trunkline (probe .*)", shown)
             assert "-p 5300 " not in shown
+            assert f"reach this node only with --state {tmp_path}" in shown
             answers = subprocess.check_output([*command, *probe.split()], env=os.environ | other_node, text=True)
             assert "127.2.2.2" in answers
         finally:

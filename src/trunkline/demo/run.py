@@ -35,8 +35,9 @@ Stop the server of a carrier, and its users get another one; continue it, and th
 Disable the access domain, and the zone's own record is the answer; enable it again:
   {program} disable gtm.example.com{node}
   {program} enable gtm.example.com{node}
-Ctrl-C ends everything. State is in {setup.state}.
+{other_commands}Ctrl-C ends everything. State is in {setup.state}.
 """
+OTHER_COMMANDS_HINT = "Other commands, such as `undo`, reach this node only with{node}\n"
 
 
 def failover() -> str:
@@ -78,7 +79,15 @@ def _instructions(setup: ExampleSetup, *, has_other_token: bool) -> str:
     program = "trunkline" if is_in_path else shlex.quote(sys.argv[0])
     node_options = _node_options(setup, has_other_token=has_other_token)
     text = CONSOLE_HINT + COMMANDS_TO_TRY if setup.console_port else COMMANDS_TO_TRY
-    return text.format(setup=setup, program=program, node=node_options, stop=stop_commands, failover=failover())
+    other_commands = OTHER_COMMANDS_HINT.format(node=node_options) if node_options else ""
+    return text.format(
+        setup=setup,
+        program=program,
+        node=node_options,
+        stop=stop_commands,
+        failover=failover(),
+        other_commands=other_commands,
+    )
 
 
 def _node_options(setup: ExampleSetup, *, has_other_token: bool) -> str:
