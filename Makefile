@@ -20,7 +20,7 @@ IN_LOAD := cd bench/load && cargo
 SITE_VENV := .cache/site-tools
 SITE_TOOLS := $(SITE_VENV)/.installed
 
-.PHONY: help install run carriers cluster demo test-carriers dist release test-packages test-upgrade test-rolling-upgrade image test-image test test-all build-tests test-python test-engine test-load check lint lint-engine lint-benches lint-load lint-python types bench performance browser tools screenshots measure faults cluster-faults secondaries fuzz fuzz-api docs site requirements audit clean
+.PHONY: help install run carriers cluster demo test-carriers dist release test-packages test-git-install test-upgrade test-rolling-upgrade image test-image test test-all build-tests test-python test-engine test-load check lint lint-engine lint-benches lint-load lint-python types bench performance browser tools screenshots measure faults cluster-faults secondaries fuzz fuzz-api docs site requirements audit clean
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## ' Makefile | sed -E 's/:[^#]*## /\t/' | expand -t 20
@@ -47,6 +47,9 @@ release: ## commit and tag VERSION with the notes from CHANGELOG.md, and build i
 
 test-packages: install ## install a wheel and a Debian package on new systems, and run the tutorial there and in the container image (needs root, and Debian)
 	@$(MAKE) --no-print-directory --file packaging/Makefile test
+
+test-git-install: ## install the last commit with pip from its git URL, which builds the engine, and run `trunkline demo` (needs root, and Debian)
+	@packaging/test/git.sh
 
 test-upgrade: install ## upgrade the wheel, the Debian and the RPM package of an older commit, or of FROM=, while the node answers (needs root, and Debian)
 	@$(MAKE) --no-print-directory --file packaging/Makefile test-upgrade

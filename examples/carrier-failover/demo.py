@@ -1,7 +1,4 @@
-"""Runs the tutorial on free ports and checks every answer: failures, recovery, disabling the access domain.
-
-With --short only the first failure and the recovery.
-"""
+"""Runs the tutorial on free ports and checks every answer: failures, recovery, disabling the access domain."""
 
 from __future__ import annotations
 
@@ -81,7 +78,7 @@ class Demo:
 
 
 def run(setup: ExampleSetup, *, short: bool = False) -> int:
-    """Runs the steps, and returns the number of wrong answers."""
+    """Runs the steps, and returns the number of wrong answers. `short` ends after the first failure and recovery."""
     demo = Demo(setup)
     detection = INTERVAL * COUNT + TIMEOUT + MARGIN
     recovery = INTERVAL + TIMEOUT + MARGIN
@@ -127,7 +124,7 @@ def main() -> int:
         state = Path(folder)
         with running(ExampleSetup(state, dns_port, http_port, server_port, log=state / "node.log")) as setup:
             wait_until_healthy(setup)
-            wrong = run(setup, short="--short" in sys.argv)
+            wrong = run(setup)
         if setup.node and setup.node.returncode:
             print(f"\nWRONG: the node ended with exit code {setup.node.returncode}")
             wrong += 1

@@ -1,24 +1,26 @@
 #!/usr/bin/env bash
 # Installs built files on clean systems, runs the tutorial there, and stops: run.sh WHEEL PACKAGE [OLD-WHEEL OLD-PACKAGE]
 # The old files are installed first, and upgraded.
-# The package is a .deb or an .rpm; DEBIAN names the release for it. Needs root, mmdebstrap and uv.
+# The package is a .deb or an .rpm; DEBIAN names the release for it. Needs root, mmdebstrap, uv and dig.
 set -euo pipefail
 wheel=$(realpath "$1") package=$(realpath "$2") source=$PWD
 old_wheel=${3:+$(realpath "$3")} first=$(realpath "${4:-$2}")
 version=$(basename "$wheel" | cut -d- -f2)
 work=$(mktemp -d)
 trap 'wait; rm -rf --one-file-system "$work"' EXIT
+chmod a+x "$work"
 unset PYTHONPATH
 
 echo "== $(basename "$package") in a new Debian"
 root=$work/root
-mmdebstrap --quiet --variant=apt --dpkgopt=force-unsafe-io --include="python3,passwd,procps$([[ $package != *.rpm ]] || echo ,rpm)" "${DEBIAN:-bookworm}" "$root" &
+programs=python3,passwd,procps,bind9-dnsutils$([[ $package != *.rpm ]] || echo ,rpm)
+mmdebstrap --quiet --variant=apt --dpkgopt=force-unsafe-io --include="$programs" "${DEBIAN:-bookworm}" "$root" &
 system=$!
 
 echo "== $(basename "$wheel") in an empty folder"
 mkdir "$work/empty"
 cd "$work/empty"
-python3 -m venv --without-pip environment
+/usr/bin/python3 -m venv --without-pip environment # the system's Python, which every user can run
 if [ -n "$old_wheel" ]; then
     uv pip install --quiet --python environment/bin/python "$old_wheel" pip
     environment/bin/python -m pip install --quiet "$wheel"
@@ -26,8 +28,7 @@ else
     uv pip install --quiet --compile-bytecode --python environment/bin/python "$wheel"
 fi
 diff <(environment/bin/trunkline --version) <(echo "trunkline $version")
-cp -r "$source/examples/carrier-failover" .
-environment/bin/python -u carrier-failover/demo.py --short
+"$source/packaging/test/demo.sh" "$PWD/environment/bin/trunkline"
 
 wait "$system"
 mkdir -p "$root/source/packaging" "$root/source/examples" "$root/source/trunkline"
@@ -41,6 +42,9 @@ if [[ $package = *.rpm ]]; then
     chroot "$root" rpm --dbpath=/var/lib/rpm --nodeps --install "$installed"
 else
     chroot "$root" apt-get install --yes --quiet=2 --no-install-recommends "$installed"
+fi
+if [ "$first" = "$package" ]; then # an older package may have no demo
+    "$source/packaging/test/demo.sh" trunkline "$root"
 fi
 cp "$package" "$root$installed"
 # Its own network has only loopback, so that port 53 is free.

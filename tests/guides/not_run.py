@@ -59,6 +59,12 @@ NOT_RUN = (
         instead="uv installs the wheel in a new environment, where the tutorial then runs",
     ),
     NotRun(
+        ("/opt/trunkline/bin/pip install git+URL-OF-THIS-REPOSITORY",),
+        needs="a package registry, and minutes to build the engine",
+        checked_by="make test-git-install",
+        instead="pip installs the last commit from its file URL in a new environment, where the tutorial then runs",
+    ),
+    NotRun(
         (
             "/opt/trunkline/bin/pip install -r packaging/requirements.txt",
             "/opt/trunkline/bin/pip install --no-deps .",
