@@ -187,6 +187,7 @@ def tls_context(
         context.set_alpn_protocols([alpn])
     if verify:
         context.verify_flags = _VERIFY_FLAGS
+        context.minimum_version = ssl.TLSVersion.TLSv1_2  # Debian's Python sets no minimum
         context.set_ciphers(SECURE_CIPHERS)
     else:
         context.check_hostname = False
