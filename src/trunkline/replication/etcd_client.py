@@ -232,8 +232,7 @@ class EtcdClient:
             response = await self._http.post(url + path, json=body, headers=headers)
             result = _json_of(response)
         except httpx.HTTPError as error:
-            problem = str(error) or "the connection closed: does it use TLS, as the URL says?"
-            return _Response(body=None, problem=f"{url}: {problem}")
+            return _Response(body=None, problem=f"{url}: {_problem_of(error)}")
         if response.is_success:
             self._last_member = member_index
             return _Response(result)
@@ -257,6 +256,14 @@ def _json_of(response: httpx.Response) -> Any:
     else:
         remedy = "this is probably not the address for clients of etcd, which is usually on port 2379"
     raise httpx.HTTPError(f"HTTP {response.status_code} {text!r}: {remedy}")
+
+
+def _problem_of(error: httpx.HTTPError) -> str:
+    """Why a request failed. A closed connection has no message, or one about an EOF during the TLS handshake."""
+    message = str(error)
+    if not message or "EOF" in message:
+        return "the connection closed: does it use TLS, as the URL says?"
+    return message
 
 
 def _tls_verification(urls: Sequence[str]) -> Any:
