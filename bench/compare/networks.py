@@ -80,6 +80,12 @@ class Networks:
         first, last = bounds(between)
         return sorted((start, length) for start, length in self.carriers if first <= start <= last)
 
+    def is_covered(self, block: Block) -> bool:
+        """Whether both halves of a block are blocks too, so that it decides for no client."""
+        start, length = block
+        second_half = start + (1 << (BITS - length - 1))
+        return (start, length + 1) in self.carriers and (second_half, length + 1) in self.carriers
+
     def of(self, carrier: int) -> Iterator[str]:
         """A carrier's networks in CIDR notation, in order."""
         return (cidr(block) for block, owner in sorted(self.carriers.items()) if owner == carrier)

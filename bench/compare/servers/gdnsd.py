@@ -6,7 +6,7 @@ import subprocess
 from pathlib import Path
 from typing import ClassVar
 
-from compare.networks import LINES, Networks, cidr
+from compare.networks import LINES, PRIVATE, Networks, cidr
 from compare.queries import LOCALHOST
 from compare.servers.server import CHANGED_ADDRESS, ORIGINAL_ADDRESS, ChangeMethod, Server, replace_once
 from compare.servers.zone_file import zone_file
@@ -122,5 +122,11 @@ def _resource(name: int) -> str:
 
 
 def _nets(networks: Networks) -> str:
-    rows = sorted(networks.carriers.items())
-    return "".join(f"{cidr(block)} => [{LINES[carrier]}, {LINES[0]}]\n" for block, carrier in rows)
+    """The file of networks. It leaves out those that two smaller ones cover, because either entry could win."""
+    default = LINES[0]
+    # Private networks get the default answer from a list of their own, so that no scope includes them.
+    datacenters = dict.fromkeys(PRIVATE, f"{default}, {LINES[1]}")
+    for block, carrier in networks.carriers.items():
+        if not networks.is_covered(block):
+            datacenters[block] = f"{LINES[carrier]}, {default}"
+    return "".join(f"{cidr(block)} => [{names}]\n" for block, names in sorted(datacenters.items()))

@@ -10,7 +10,7 @@ from typing import ClassVar
 from mmdb_writer import MMDBWriter
 from netaddr import IPNetwork, IPSet  # type: ignore[import-untyped]
 
-from compare.networks import LINES, Networks, cidr
+from compare.networks import LINES, PRIVATE, Networks, cidr
 from compare.servers.server import CHANGED_ADDRESS, ORIGINAL_ADDRESS, ChangeMethod, Server, replace_once
 from compare.servers.zone_file import zone_file
 from compare.workload import QUERY_TYPES, TTL, ZONE, address_of, addresses_of, domain_of, label_of
@@ -87,7 +87,7 @@ class KnotStatic(Server):
 
 
 class Knot(KnotStatic):
-    """Carriers come from the database; other clients get the zone's own record."""
+    """The line of every client comes from the database."""
 
     name = "knot"
     packages = ("knot", "knot-module-geoip")
@@ -119,8 +119,14 @@ class Knot(KnotStatic):
 
 
 def write_database(networks: Networks, path: Path) -> None:
-    """Writes each network with its carrier, the largest first, so that it does not overwrite smaller ones."""
+    """Writes each network with its carrier, the largest first, so that it does not overwrite smaller ones.
+
+    The database covers all addresses, because Knot DNS gives a client that it does not find an answer with scope 0.
+    """
     writer = MMDBWriter(ip_version=6, ipv4_compatible=True, database_type="Carriers", languages=["en"])
+    writer.insert_network(IPSet(["0.0.0.0/0"]), {"carrier": LINES[0]})
+    for block in PRIVATE:  # with a record of their own, so that no scope includes them
+        writer.insert_network(IPSet([cidr(block)]), {"carrier": LINES[0], "private": True})
     by_prefix_length = sorted((length, start, carrier) for (start, length), carrier in networks.carriers.items())
     for length, start, carrier in by_prefix_length:
         block = (start, length)
@@ -130,5 +136,5 @@ def write_database(networks: Networks, path: Path) -> None:
 
 def _entry(name: int) -> Iterator[str]:
     yield f"{domain_of(name)}:\n"
-    for line, address in [*addresses_of(name)][1:]:
+    for line, address in addresses_of(name):
         yield f"  - geo: {line}\n    A: {address}\n"
