@@ -6,12 +6,14 @@ import os
 import shlex
 import subprocess
 import sys
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
 LOAD_GENERATOR = "bench/load/target/release/load"
+NO_RESOLVER = "127.0.0.1:9"
+"""Nothing listens there. Without a resolver of their own, nodes would ask those of the machine."""
 
 BUILD_LOAD_GENERATOR = f"make --silent {LOAD_GENERATOR}"
 INSTALL_BROWSER = "make --silent browser"
@@ -37,6 +39,11 @@ BENCHMARKS = {
     "commands": Benchmark(
         "the CPU time of commands and of a Tab; with --old …/bin/trunkline as ratios, and fails above 0.5",
         "python -m command_time",
+    ),
+    "compare": Benchmark(
+        "correct answers, speed, memory and changes, beside gdnsd and Knot DNS; fails on a wrong answer of trunkline",
+        "python -m compare",
+        (BUILD_LOAD_GENERATOR,),
     ),
     "console": Benchmark(
         "the console with 1,000 names: its pages, how soon they show a change, DNS with 20 open pages",
@@ -91,6 +98,10 @@ BENCHMARKS = {
         "the delay of health checks: 2,000 addresses, each checked every 2 s, on one core",
         "python -m probing",
     ),
+    "provinces": Benchmark(
+        "the share of the three large carriers' IPv4 addresses whose province the built-in line table knows",
+        "python -m provinces",
+    ),
     "references": Benchmark(
         "long lists, and much-used addresses and monitors: apply, failover and memory; fails on a wrong answer",
         "python -m references",
@@ -104,6 +115,11 @@ BENCHMARKS = {
         "answers from a signed zone and from an unsigned zone, beside Knot DNS signing online",
         f"python -m signatures --load {LOAD_GENERATOR}",
         (BUILD_LOAD_GENERATOR,),
+    ),
+    "sizing": Benchmark(
+        "memory, CPU time, apply, failover and restart of a node with 10 to 100,000 names; fails on a wrong answer",
+        "python -m sizing",
+        (INSTALL_BROWSER,),
     ),
     "spill-live": Benchmark(
         "ten failures with three nodes and Unbound; fails if a forecast of spill-over is off by more than 10 %",
@@ -154,10 +170,16 @@ def main(arguments: Sequence[str]) -> None:
     name, *options = arguments
     if name not in BENCHMARKS:
         sys.exit(f"there is no benchmark {name!r}; choose one of these:\n{listing()}")
+    run_benchmark(name, options, {})
+
+
+def run_benchmark(name: str, options: Sequence[str], variables: Mapping[str, str]) -> None:
+    """Prepares and runs a benchmark, with these additional environment variables. If it fails, exits with its code."""
     benchmark = BENCHMARKS[name]
+    environment = {**os.environ, "PYTHONPATH": str(ROOT / "bench"), "TRUNKLINE_RESOLVER": NO_RESOLVER, **variables}
     for command in benchmark.preparation:
-        _run(command)
-    _run(benchmark.command, options)
+        _run(command, (), environment)
+    _run(benchmark.command, options, environment)
 
 
 def listing() -> str:
@@ -165,12 +187,11 @@ def listing() -> str:
     return "\n".join(f"{name:16}{benchmark.description}" for name, benchmark in BENCHMARKS.items())
 
 
-def _run(command: str, options: Sequence[str] = ()) -> None:
+def _run(command: str, options: Sequence[str], environment: Mapping[str, str]) -> None:
     """Runs a command in the repository's root. If it fails, exits with its exit code."""
     program, *arguments = shlex.split(command)
     if program == "python":
         program = sys.executable
-    environment = {**os.environ, "PYTHONPATH": str(ROOT / "bench")}
     result = subprocess.run([program, *arguments, *options], cwd=ROOT, env=environment)
     if result.returncode != 0:
         sys.exit(result.returncode)

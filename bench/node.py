@@ -62,6 +62,12 @@ def worked(pid: int) -> float:
     return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
 
 
+def memory_of(pid: int, field: str) -> float:
+    """MiB in a field of /proc/PID/status, such as VmHWM for the most that the process has ever used."""
+    status = Path(f"/proc/{pid}/status").read_text()
+    return int(status.partition(f"{field}:")[2].split()[0]) / 1024
+
+
 class Node:
     """A node in its own process, and the command line that controls it."""
 
@@ -115,10 +121,14 @@ class Node:
             raise SystemExit(f"trunkline {arguments[0]} failed: {done.stderr}")
         return time.perf_counter() - began
 
+    def client(self) -> Client:
+        """A client of the node's API."""
+        token = (self.state / "token").read_text().strip()
+        return Client(f"http://127.0.0.1:{self.http}", token, timeout=WAIT_TIMEOUT)
+
     def statuses(self, shape: type[T]) -> Sequence[T]:
         """Every status of this type, from the API."""
-        token = (self.state / "token").read_text().strip()
-        with Client(f"http://127.0.0.1:{self.http}", token) as client:
+        with self.client() as client:
             return client.statuses(shape)
 
     def worked(self) -> float:
@@ -131,10 +141,9 @@ class Node:
         return self.memory("VmRSS")
 
     def memory(self, field: str) -> float:
-        """MiB in a field of /proc/PID/status, such as VmHWM for the most that was ever used."""
+        """See `memory_of`."""
         assert self.process
-        status = Path(f"/proc/{self.process.pid}/status").read_text()
-        return int(status.partition(f"{field}:")[2].split()[0]) / 1024
+        return memory_of(self.process.pid, field)
 
 
 def _apply(node: Node, documents: Path) -> None:
@@ -257,11 +266,20 @@ def _since(node: Node, address: str) -> float:
 
 def set_down(web: subprocess.Popen[str], down: frozenset[str]) -> None:
     """Makes the `web_server` fail at these addresses, and work at all others."""
+    _tell(web, " ".join(down))
+
+
+def count_requests(web: subprocess.Popen[str]) -> int:
+    """The number of requests that the `web_server` has received."""
+    return int(_tell(web, "?"))
+
+
+def _tell(web: subprocess.Popen[str], line: str) -> str:
     assert web.stdin
     assert web.stdout
-    web.stdin.write(" ".join(down) + "\n")
+    web.stdin.write(f"{line}\n")
     web.stdin.flush()
-    web.stdout.readline()
+    return web.stdout.readline()
 
 
 @contextmanager

@@ -1,11 +1,17 @@
-"""One HTTP server on every loopback address. Each line of its input is a list of local addresses that answer 503."""
+"""One HTTP server on every loopback address.
+
+Each line of its input is a list of local addresses that answer 503, or `?`. It responds to each line with the number of
+requests so far.
+"""
 
 from __future__ import annotations
 
 import asyncio
 import sys
+from collections import Counter
 
 DOWN: set[str] = set()
+COUNTS: Counter[str] = Counter()
 
 
 async def main() -> None:
@@ -18,14 +24,16 @@ async def main() -> None:
 
 def _read_commands() -> None:
     for line in sys.stdin:
-        DOWN.clear()
-        DOWN.update(line.split())
-        print("done", flush=True)
+        if line.strip() != "?":
+            DOWN.clear()
+            DOWN.update(line.split())
+        print(COUNTS["requests"], flush=True)
 
 
 async def _serve(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
     try:
         await reader.readuntil(b"\r\n\r\n")
+        COUNTS["requests"] += 1
         down = writer.get_extra_info("sockname")[0] in DOWN
         status = "503 Service Unavailable" if down else "200 OK"
         writer.write(f"HTTP/1.1 {status}\r\nContent-Length: 0\r\nConnection: close\r\n\r\n".encode())
