@@ -135,12 +135,12 @@ types: install
 NAMES ?= 1000
 ROUNDS ?= 5
 bench: install $(LOAD) ## compare trunkline with gdnsd and Knot DNS on NAMES names in ROUNDS rounds: correct answers, speed, memory, changes; its ALIAS with that of PowerDNS; and spill-over on and off
-	PYTHONPATH=bench $(BIN)/python -m compare --names $(NAMES) --rounds $(ROUNDS)
-	PYTHONPATH=bench $(BIN)/python -m compare.alias --rounds $(ROUNDS)
-	PYTHONPATH=bench $(BIN)/python -m compare.spill --rounds $(ROUNDS)
+	$(BIN)/python bench/benchmarks.py compare --names $(NAMES) --rounds $(ROUNDS)
+	$(BIN)/python bench/benchmarks.py alias --rounds $(ROUNDS)
+	$(BIN)/python bench/benchmarks.py spill --rounds $(ROUNDS)
 
-performance: install ## write docs/performance.md and its plot from the results of `make bench`
-	$(BIN)/python scripts/write_performance.py
+performance: install ## measure all figures of docs/performance.md, and write it (needs root, and an idle machine); ONLY="sizing logs": only these again, ONLY=none: only write it
+	PYTHONPATH=bench $(BIN)/python -m performance $(if $(ONLY),--only $(ONLY))
 
 measure: install ## list the other benchmarks, or run one: BENCH=zone OPTIONS="--records 1000"
 	@$(BIN)/python bench/benchmarks.py $(BENCH) $(OPTIONS)

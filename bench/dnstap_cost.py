@@ -25,6 +25,7 @@ from compare.servers.server import Server
 from compare.servers.trunkline import Trunkline
 from compare.single_queries import count_instructions
 from compare.workload import Files, Workload, write_questions
+from figures import record
 
 MAX_RATIO = 1.15
 NAMES = 1_000
@@ -55,7 +56,6 @@ def main() -> None:
     options = parser.parse_args()
     if not (shutil.which("valgrind") and shutil.which("fstrm_capture")):
         sys.exit("this benchmark needs valgrind and fstrm_capture: apt-get install valgrind fstrm-bin")
-    os.environ["TRUNKLINE_RESOLVER"] = "127.0.0.1:9"
     misses = []
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
@@ -110,6 +110,7 @@ def measure_time(node: Trunkline, folder: Path, rounds: int) -> list[str]:
             answered, written, lost = map(int, engine.log_end().split()[-3:])
             read = count_frames(folder / f"{kind}.dnstap")
             row += f"{median(ratios):7.2f}  ({min(ratios):.2f}..{max(ratios):.2f}){answered:11,}{read:11,}{lost:7,}"
+            record(kind, ratio=median(ratios), min_ratio=min(ratios), max_ratio=max(ratios), lost=lost)
             if not answered == written == read:
                 misses.append(f"{kind}: messages are lost")
             if median(ratios) > MAX_RATIO:

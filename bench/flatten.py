@@ -20,9 +20,9 @@ from cdn import CDN_ZONE, LARGE_CACHES, PASS_SUBNETS_ON, Cdn
 from dns.rdatatype import RdataType
 from dns_client import DnsClient, Question
 from documents import CLIENTS
+from figures import record
 from node import Node, print_row, wait_for
 
-from trunkline.client import Client
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import TrunklineError
 from trunkline.lines.embedded import with_provinces
@@ -113,20 +113,16 @@ class Measurement:
 
         if self._longest_delay() > self.ttl + MAX_EXTRA_DELAY:
             yield f"a change takes longer than the TTL and {MAX_EXTRA_DELAY:g} s"
-        with self._client() as client:
+        with self.node.client() as client:
             new_revisions = client.status().revision - revision
         print_row("revisions after the apply", str(new_revisions))
         print_row("memory of the node", f"{self.node.resident():.0f} MiB resident")
         if new_revisions:
             yield "the lookups have made revisions"
 
-    def _client(self) -> Client:
-        token = (self.node.state / "token").read_text().strip()
-        return Client(f"http://127.0.0.1:{self.node.http}", token, timeout=120)
-
     def _is_ready(self) -> bool:
         try:
-            with self._client() as client:
+            with self.node.client() as client:
                 return client.status().ready
         except (OSError, TrunklineError):  # there is no token yet, or the API is not ready
             return False
@@ -137,7 +133,7 @@ class Measurement:
         records = [{"name": "@", "type": "NS", "data": "ns1.example.net."}]
         records += [{"name": f"h{n}", "type": "ALIAS", "data": f"h{n}.{CDN_ZONE}."} for n in range(self.names)]
         began = time.monotonic()
-        with self._client() as client:
+        with self.node.client() as client:
             client.apply([Zone.model_validate({"name": ZONE, "records": records})])
             wait_for(self._are_all_answers_right, "right answers")
             print_row(f"from the apply to {self.names:,} right names", f"{time.monotonic() - began:.1f} s")
@@ -151,6 +147,7 @@ class Measurement:
         time.sleep(period)
         share = (self.node.worked() - cpu_before) / period
         lookups = self.addresses.queries - queries_before
+        record(title, cores=share)
         print_row(title, f"{share:.1%} of a core; {lookups:,} queries at the CDN in {period} s")
         return share
 

@@ -25,6 +25,7 @@ import dns.query
 import dns.tsig
 import dns.update
 from dns.rcode import Rcode
+from figures import record
 from node import TRUNKLINE, Node
 
 Figures = Mapping[str, float]
@@ -58,6 +59,7 @@ def main() -> None:
     for measure in measurements:
         small = _in_new_folder(measure, SMALL_SIZE)
         large = _in_new_folder(measure, options.records)
+        record("large", **large)
         for figure, value in large.items():
             print(f"{figure:52} {small[figure]:10.2f} {value:10.2f} {value / small[figure]:10.1f}", flush=True)
 

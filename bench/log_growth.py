@@ -6,12 +6,16 @@ Publishes CHANGES changes with an engine and a store, and extrapolates the growt
 from __future__ import annotations
 
 import asyncio
+import logging
 import random
 import tempfile
 import time
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
+
+import structlog
+from figures import record
 
 from trunkline.alerts.text import Alert
 from trunkline.documents.access_domain import AccessDomain
@@ -106,6 +110,7 @@ async def fail_and_recover(store: SqliteStore) -> None:
 
 async def main() -> None:
     """Prints the growth of the store in a day."""
+    structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(logging.ERROR))
     with tempfile.TemporaryDirectory() as folder:
         file = Path(folder) / "store.sqlite"
         store = Recorded.open(file)
@@ -114,6 +119,7 @@ async def main() -> None:
         await store.close()
         changes_per_day = DAY / CHANGE_INTERVAL
         bytes_per_day = file.stat().st_size / CHANGES * changes_per_day
+        record("store", megabytes_per_day=bytes_per_day / 1e6)
         print(f"{bytes_per_day / 1e6:.1f} MB a day, {len(store.entries) / CHANGES:.0f} rows a change")
 
 

@@ -18,9 +18,9 @@ from pathlib import Path
 from typing import Any
 
 from dns_client import DnsClient
+from figures import record
 from node import Node, await_answer, set_down, wait_for, web_server
 
-from trunkline.client import Client
 from trunkline.lines.catalogue import DEFAULT, catalogue
 from trunkline.results.status import AddressStatus
 
@@ -114,6 +114,7 @@ def main() -> None:
         print(f"{shape.description:48} {size // 10:10,} {size:10,}      ratio")
         small = _measure(shape.sections(size // 10))
         large = _measure(shape.sections(size))
+        record(shape.description, **large)
         for figure, value in large.items():
             ratio = f"{value / small[figure]:10.1f}" if small[figure] else ""
             print(f"  {figure:46} {small[figure]:10.2f} {value:10.2f} {ratio}", flush=True)
@@ -122,7 +123,6 @@ def main() -> None:
 def _measure(sections: Sections) -> Mapping[str, float]:
     with tempfile.TemporaryDirectory() as folder, web_server() as (web, port):
         node = Node(Path(folder) / "state")
-        node.options = ("--resolver", "127.0.0.1:9")
         try:
             node.start()
             _await_quiet(node)
@@ -135,7 +135,7 @@ def _measure(sections: Sections) -> Mapping[str, float]:
             figures["explain, CPU s"] = _cpu_seconds(node, lambda: node.run("explain", NAME, "--from", CLIENT))
             set_down(web, frozenset(address["endpoint"] for address in sections["addresses"]))
             figures["checks that find all servers down, CPU s"] = _cpu_seconds(node, partial(apply, "/other"))
-            with _client(node) as client:
+            with node.client() as client:
                 figures["then the list of incidents, CPU s"] = _cpu_seconds(node, client.incidents)
             figures["then show domain, CPU s"] = _cpu_seconds(node, lambda: node.run("show", "domain", NAME))
             figures["peak memory, MiB"] = node.memory("VmHWM")
@@ -160,16 +160,12 @@ def _apply(node: Node, file: Path, sections: Sections, port: int, path: str) -> 
 
 def _fail_first(node: Node, web: subprocess.Popen[str]) -> float:
     """Lets the first server fail. Returns the seconds from its failed check to the answer with the second server."""
-    with DnsClient(node.dns) as dns_client, _client(node) as client:
+    with DnsClient(node.dns) as dns_client, node.client() as client:
         await_answer(dns_client, (NAME, CLIENT), _endpoint(0))
         set_down(web, frozenset({_endpoint(0)}))
         changed_at = await_answer(dns_client, (NAME, CLIENT), _endpoint(1))
         (first,) = client.status_page(AddressStatus, limit=1).rows
     return changed_at - (first.tasks[0].since or 0.0)
-
-
-def _client(node: Node) -> Client:
-    return Client(f"http://127.0.0.1:{node.http}", (node.state / "token").read_text().strip(), timeout=120)
 
 
 def _cpu_seconds(node: Node, action: Callable[[], object]) -> float:

@@ -28,6 +28,7 @@ import dns.query
 import dns.rdatatype
 import knot
 from cryptography.hazmat.primitives.asymmetric import ec
+from figures import record
 from knot import Address
 from node import print_row
 from shared_zones import CLIENT_CLASSES, zone_of
@@ -95,6 +96,7 @@ def _print_costs(load: Path, servers: Mapping[str, tuple[Address, int]], rounds:
             plain = median(micros for micros, _ in results[name, PLAIN])
             signed = median(micros for micros, _ in results[name, SIGNED])
             truncated = median(share for _, share in results[name, SIGNED])
+            record(f"{name}, {title}", signed=signed, unsigned=plain)
             print_row(f"  {name}", f"{signed:.1f} µs signed, {plain:.1f} µs unsigned; {truncated:.0%} truncated")
 
 

@@ -17,6 +17,7 @@ import dns.edns
 import dns.message
 import dns.name
 from compare.single_queries import count_instructions
+from figures import record
 from shared_zones import CLIENT_CLASSES, zone_of
 
 from trunkline.snapshot.answers import answer_of
@@ -55,6 +56,7 @@ def main() -> None:
                     costs.append((total - idle) / QUERIES)
                 plain, sticky = costs
                 ratios.append(sticky / plain)
+                record(f"{title}, {members}", ratio=ratios[-1])
                 print(f"{title:26}{members:8}{plain:8.0f}{sticky:8.0f}{ratios[-1]:7.2f}", flush=True)
     if max(ratios) > MAX_RATIO:
         sys.exit(f"a sticky answer costs more than {MAX_RATIO} times as much as one by plain weights")

@@ -19,6 +19,7 @@ from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 import httpx
+from figures import record
 
 sys.path.insert(0, str(Path(__file__).parents[1]))
 
@@ -172,7 +173,8 @@ def _measure(mode: str, nodes: Nodes, seconds: float) -> bool:
         thread.join()
     script = [duration for name in script_writers for duration in durations.pop(name)]
     print(f"{mode}: {len(script) / seconds:.0f} writes a second at ns1", flush=True)
-    reports = [_report(name, measured) for name, measured in {"ns1": script, **durations}.items()]
+    record(f"{mode}, ns1", writes_per_second=len(script) / seconds)
+    reports = [_report(mode, name, measured) for name, measured in {"ns1": script, **durations}.items()]
     return all(reports)
 
 
@@ -191,12 +193,13 @@ def _seconds(client: Client, address: Address) -> float:
     return time.monotonic() - began
 
 
-def _report(name: str, seconds: Sequence[float]) -> bool:
+def _report(mode: str, name: str, seconds: Sequence[float]) -> bool:
     ordered = sorted(seconds)
     percentile_99 = ordered[min(len(ordered) - 1, int(len(ordered) * 0.99))]
     verdict = "" if percentile_99 <= MAX_WRITE_SECONDS else f"; MORE than {MAX_WRITE_SECONDS * 1000:.0f} ms"
     median = statistics.median(ordered) * 1000
     figures = f"median {median:.0f} ms, 99 % {percentile_99 * 1000:.0f} ms"
+    record(f"{mode}, {name}", percentile_99=percentile_99)
     print(f"  {name}: {len(ordered)} writes, {figures}{verdict}", flush=True)
     return percentile_99 <= MAX_WRITE_SECONDS
 

@@ -1,4 +1,4 @@
-"""`python -m compare`: compares trunkline with other servers, prints tables and saves the results in a file."""
+"""`python -m compare`: compares trunkline with other servers, and prints tables."""
 
 from __future__ import annotations
 
@@ -11,8 +11,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 from compare.load import LOAD
-from compare.report import report
-from compare.results import RESULTS_FILE, save_results
+from compare.report import record_figures, report
 from compare.run import Comparison, Scale
 from compare.servers.echo import Echo
 from compare.servers.gdnsd import Gdnsd, GdnsdStatic
@@ -39,7 +38,10 @@ def main() -> None:
         except NotServing as error:
             sys.exit(str(error))
     print(f"\n{report(results)}")
-    save_results(results, arguments.keep)
+    record_figures(results)
+    (trunkline,) = (figures for figures in results.servers if figures.server == Trunkline.name)
+    if any(truth.wrong or truth.silent or truth.unsafe for truth in trunkline.truth.values()):
+        sys.exit("trunkline has wrong or missing answers, or unsafe scopes")
 
 
 def _arguments() -> argparse.Namespace:
@@ -47,7 +49,6 @@ def _arguments() -> argparse.Namespace:
     parser.add_argument("--names", type=int, default=1_000, help="how many names each server serves")
     parser.add_argument("--rounds", type=int, default=5, help="how often every server is measured")
     parser.add_argument("--seconds", type=float, default=2.0, help="duration of a measurement")
-    parser.add_argument("--keep", type=Path, default=RESULTS_FILE, help="the file for the results")
     parser.add_argument("--alone", action="store_true", help="only trunkline and the echo")
     parser.add_argument("--no-count", action="store_true", help="do not count instructions, which takes minutes")
     return parser.parse_args()

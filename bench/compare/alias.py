@@ -18,11 +18,10 @@ from cdn import CDN_ZONE, LARGE_CACHES, PASS_SUBNETS_ON, Cdn
 from dns.rdatatype import RdataType
 from node import worked
 
-from compare.alias_results import ALIAS_RESULTS_FILE, AliasFigures, AliasResults, save_alias_results
+from compare.alias_results import AliasFigures, AliasResults
 from compare.correctness import check_answers
 from compare.load import LOAD, Load, blast
 from compare.process import cores
-from compare.results import machine, today
 from compare.run import Scale
 from compare.servers.alias import PowerDnsAlias, TrunklineAlias
 from compare.servers.debian import NotInstalled, install
@@ -42,7 +41,7 @@ CDN_TTL = 3600
 
 
 def main() -> None:
-    """Runs the comparison, prints its table and saves the results."""
+    """Runs the comparison, and prints its table."""
     arguments = _arguments()
     if not LOAD.exists():
         sys.exit("the load generator is missing: run `cargo build --release` in bench/load")
@@ -59,7 +58,8 @@ def main() -> None:
         except NotServing as error:
             sys.exit(str(error))
     print(f"\n{results.table.title}: {results.conditions}\n\n{results.table}")
-    save_alias_results(results, arguments.keep)
+    for figures in results.figures:
+        figures.record()
 
 
 def _arguments() -> argparse.Namespace:
@@ -67,7 +67,6 @@ def _arguments() -> argparse.Namespace:
     parser.add_argument("--names", type=int, default=1_000, help="ALIAS records, each with its own host")
     parser.add_argument("--rounds", type=int, default=5, help="how often every server is measured")
     parser.add_argument("--seconds", type=float, default=1.5, help="duration of a measurement")
-    parser.add_argument("--keep", type=Path, default=ALIAS_RESULTS_FILE, help="the file for the results")
     parser.add_argument("--powerdns", nargs="+", default=["pdns_server"], help="the programs of PowerDNS to compare")
     return parser.parse_args()
 
@@ -94,7 +93,7 @@ def compare_aliases(scale: Scale, powerdns_programs: Sequence[str], folder: Path
         figures = _measure(servers, workload, scale, folder, unbound.pid)
     rounds = f"{scale.rounds} rounds of {scale.seconds:g} s"
     conditions = f"{scale.names:,} names, {scale.questions:,} queries of each type; {rounds}; median (min..max)"
-    return AliasResults(conditions, today(), machine(), figures)
+    return AliasResults(conditions, figures)
 
 
 def _wait_until_idle(resolver_pid: int) -> None:

@@ -1,18 +1,15 @@
-"""The results of the comparison of ALIAS records, their table, and the file that stores them."""
+"""The results of the comparison of ALIAS records, and their table."""
 
 from __future__ import annotations
 
 import statistics
 from dataclasses import dataclass, field
-from pathlib import Path
 
-from pydantic import TypeAdapter
+from figures import record
 
 from compare.columns import spread
 from compare.load import Blast
 from compare.report import Table, cpu_per_query
-
-ALIAS_RESULTS_FILE = Path(__file__).parent.parent / "alias_results.json"
 
 COLUMNS = ("server", "queries", "own line's answer", "answers/s of a core", "CPU µs/query", "resolver's µs", "lost")
 
@@ -46,30 +43,21 @@ class AliasFigures:
             f"{sum(window.lost for window in self.windows):,}",
         ]
 
+    def record(self) -> None:
+        """Records the figures for the manual."""
+        server, _, version = self.server.partition(" ")
+        cpu = statistics.median(map(cpu_per_query, self.windows))
+        record(f"{server}, {self.query_type}", cpu=cpu, own_line=self.own_line, version=version)
+
 
 @dataclass(frozen=True)
 class AliasResults:
     """The results of one run. `conditions` describes its size."""
 
     conditions: str
-    date: str
-    machine: str
     figures: list[AliasFigures]
 
     @property
     def table(self) -> Table:
         """A row for each server and type of queries."""
         return Table("ALIAS records", COLUMNS, [figures.row for figures in self.figures], 2)
-
-
-_RESULTS = TypeAdapter(AliasResults)
-
-
-def load_alias_results(path: Path = ALIAS_RESULTS_FILE) -> AliasResults | None:
-    """The saved results; None if there are none."""
-    return _RESULTS.validate_json(path.read_bytes()) if path.exists() else None
-
-
-def save_alias_results(results: AliasResults, path: Path = ALIAS_RESULTS_FILE) -> None:
-    """Replaces the saved results."""
-    path.write_bytes(_RESULTS.dump_json(results, indent=1) + b"\n")

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import statistics
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
+
+from figures import record
 
 from compare.columns import columns, spread
 from compare.load import Blast
@@ -109,6 +111,20 @@ def report(results: Results) -> str:
     """All tables of a run as text."""
     parts = [f"{table.title}\n\n{table}" for table in tables(results)]
     return "\n\n".join([scale_of(results), *parts, *left_out(results)])
+
+
+def record_figures(results: Results) -> None:
+    """Records the medians and counts of each server for the manual. Speed is that of queries with a client subnet."""
+    record("scale", names=results.names, networks=results.networks, rounds=results.rounds, seconds=results.seconds)
+    for speed in speeds(results):
+        if speed.query_type == "ecs":
+            record(speed.server, rate=statistics.median(speed.rates), cpu=statistics.median(speed.cpu))
+            record(speed.server, ratio=speed.ratio, min_ratio=min(speed.ratios), max_ratio=max(speed.ratios))
+    for figures in results.servers:
+        record(figures.server, peak=figures.peak, start=figures.start_up, apply=figures.prepared_in)
+        record(figures.server, **{method: statistics.median(seconds) for method, seconds in figures.changes.items()})
+        if "ecs" in figures.truth:
+            record(figures.server, **asdict(figures.truth["ecs"]))
 
 
 def scale_of(results: Results) -> str:

@@ -12,7 +12,7 @@ from compare.correctness import SAMPLE, Correctness, check_answers
 from compare.instructions import instructions
 from compare.process import cores
 from compare.publish import publish_alone
-from compare.results import Figures, Results, machine, today, versions
+from compare.results import Figures, Results
 from compare.rounds import run_rounds
 from compare.servers.alone import EngineAlone
 from compare.servers.debian import NotInstalled, install
@@ -89,8 +89,7 @@ class Comparison:
 
     def _results(self, figures: Sequence[Figures]) -> Results:
         scale = self.scale
-        known = (today(), machine(), versions())
-        return Results(scale.names, scale.networks, scale.rounds, scale.seconds, *known, [*figures], self.left_out)
+        return Results(scale.names, scale.networks, scale.rounds, scale.seconds, [*figures], self.left_out)
 
     def _installed(self, kinds: Iterable[type[Server]]) -> list[type[Server]]:
         return [kind for kind in kinds if self._has(kind.name, kind.packages)]

@@ -16,13 +16,12 @@ from compare.load import LOAD, Load, blast
 from compare.networks import CARRIERS, LINES
 from compare.process import cores
 from compare.queries import ask_all
-from compare.results import machine, today
 from compare.run import Scale
 from compare.servers.server import NotServing, Server
 from compare.servers.spill import SpillEngine, SpillNode
 from compare.single_queries import count_instructions
 from compare.spill_failover import measure_failover
-from compare.spill_results import SPILL_RESULTS_FILE, QueryFigures, SpillResults, save_spill_results
+from compare.spill_results import QueryFigures, SpillResults
 from compare.workload import Files, Workload, write_questions
 from trunkline.lines.embedded import with_provinces
 from trunkline.lines.table import LineTable, separate_private
@@ -43,7 +42,7 @@ Servers = Mapping[tuple[str, str], Server]
 
 
 def main() -> None:
-    """Runs the measurements, prints their tables and saves the results."""
+    """Runs the measurements, and prints their tables."""
     arguments = _arguments()
     if not LOAD.exists():
         sys.exit("the load generator is missing: run `cargo build --release` in bench/load")
@@ -61,7 +60,7 @@ def main() -> None:
     print(f"\n{results.conditions}")
     for table in results.tables:
         print(f"\n{table.title}\n\n{table}")
-    save_spill_results(results, arguments.keep)
+    results.record()
 
 
 def _arguments() -> argparse.Namespace:
@@ -70,7 +69,6 @@ def _arguments() -> argparse.Namespace:
     parser.add_argument("--failover-names", type=int, default=10_000, help="names that share the failing server")
     parser.add_argument("--rounds", type=int, default=5, help="how often every case is measured")
     parser.add_argument("--seconds", type=float, default=2.0, help="how long every case is measured in a round")
-    parser.add_argument("--keep", type=Path, default=SPILL_RESULTS_FILE, help="the file for the results")
     return parser.parse_args()
 
 
@@ -89,7 +87,7 @@ def measure_spill_over(
     failovers = [asyncio.run(measure_failover(names, scale.rounds, table)) for names in (1, failover_names)]
     rounds = f"{scale.rounds} rounds of {scale.seconds:g} s"
     conditions = f"{scale.names:,} names, queries with client subnets; {rounds}; median (min..max)"
-    return SpillResults(conditions, today(), machine(), queries, failovers)
+    return SpillResults(conditions, queries, failovers)
 
 
 def _servers(workload: Workload, table: LineTable, folder: Path) -> Servers:

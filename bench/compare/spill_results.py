@@ -1,17 +1,14 @@
-"""The results of the measurement of spill-over, their tables, and the file that stores them."""
+"""The results of the measurement of spill-over, and their tables."""
 
 from __future__ import annotations
 
 import statistics
 from dataclasses import dataclass, field
-from pathlib import Path
 
-from pydantic import TypeAdapter
+from figures import record
 
 from compare.columns import spread
 from compare.report import Table
-
-SPILL_RESULTS_FILE = Path(__file__).parent.parent / "spill_results.json"
 
 QUERY_COLUMNS = ("process", "spill-over", "moved", "instructions/query", "× off", "CPU µs/query", "× off, by round")
 FAILOVER_COLUMNS = ("names", "off, ms", "on, ms", "× off, by round")
@@ -35,7 +32,8 @@ class QueryFigures:
             instructions = [f"{self.instructions:,.0f}", f"{self.instructions / off.instructions:.2f}"]
         microseconds = f"{1e6 * statistics.median(self.cpu):.2f}"
         moved = f"{100 * self.moved:.0f} %"
-        return [self.process, self.case, moved, *instructions, microseconds, _ratios(self.cpu, off.cpu)]
+        ratio = spread(_ratios(self.cpu, off.cpu), "{:.2f}")
+        return [self.process, self.case, moved, *instructions, microseconds, ratio]
 
 
 @dataclass(frozen=True)
@@ -50,7 +48,7 @@ class FailoverFigures:
     def row(self) -> list[str]:
         """The row in the table."""
         medians = [f"{1000 * statistics.median(seconds):.1f}" for seconds in (self.off, self.on)]
-        return [f"{self.names:,}", *medians, _ratios(self.on, self.off)]
+        return [f"{self.names:,}", *medians, spread(_ratios(self.on, self.off), "{:.2f}")]
 
 
 @dataclass(frozen=True)
@@ -58,8 +56,6 @@ class SpillResults:
     """The results of one run. `conditions` describes its size. The first case of each process has no spill-over."""
 
     conditions: str
-    date: str
-    machine: str
     queries: list[QueryFigures]
     failovers: list[FailoverFigures]
 
@@ -73,19 +69,14 @@ class SpillResults:
             Table("A failover with spill-over", FAILOVER_COLUMNS, [figures.row for figures in self.failovers], 0),
         ]
 
-
-def _ratios(with_spill_over: list[float], without: list[float]) -> str:
-    return spread([on / off for on, off in zip(with_spill_over, without, strict=True)], "{:.2f}")
-
-
-_RESULTS = TypeAdapter(SpillResults)
-
-
-def load_spill_results(path: Path = SPILL_RESULTS_FILE) -> SpillResults | None:
-    """The saved results; None if there are none."""
-    return _RESULTS.validate_json(path.read_bytes()) if path.exists() else None
+    def record(self) -> None:
+        """Records the engine's ratios and the times of failovers for the manual."""
+        off, *cases = (figures for figures in self.queries if figures.process == "engine")
+        for figures in cases:
+            record(figures.case, ratio=statistics.median(_ratios(figures.cpu, off.cpu)))
+        for failover in self.failovers:
+            record(f"{failover.names} names", on=statistics.median(failover.on), off=statistics.median(failover.off))
 
 
-def save_spill_results(results: SpillResults, path: Path = SPILL_RESULTS_FILE) -> None:
-    """Replaces the saved results."""
-    path.write_bytes(_RESULTS.dump_json(results, indent=1) + b"\n")
+def _ratios(with_spill_over: list[float], without: list[float]) -> list[float]:
+    return [on / off for on, off in zip(with_spill_over, without, strict=True)]

@@ -27,6 +27,7 @@ from compare.servers.debian import install
 from compare.servers.server import NotServing, Server
 from compare.servers.trunkline import Trunkline
 from compare.workload import ZONE, Workload, domain_of, plain_question, write_questions
+from figures import record
 from veth import CLIENT, CLIENTS_PREFIX, SERVER, Pair, veth_pair
 from well_behaved_clients import TIMEOUT, Clients
 
@@ -50,10 +51,13 @@ def main() -> None:
     install(XdpKnot.packages)
     subprocess.run(["knotd", "--version"], check=True)
     workload = Workload.of(options.names)
+    kinds = [kind for kind in KINDS if not (options.alone and kind in (XdpKnot, SocketKnot))]
     with tempfile.TemporaryDirectory() as folder, ExitStack() as stack:
-        running = dict(_start(workload, Path(folder), stack))
+        running = dict(_start(kinds, workload, Path(folder), stack))
         missed = [*_check_answers(running)]
         missed += _compare(_rounds(running, workload, Path(folder), options))
+        if len(running) < len(kinds):
+            missed.append("less CPU time than Knot DNS with AF_XDP is not shown, because that did not start")
         for server, pair in running.items():
             if isinstance(server, Trunkline):
                 missed += _flood(server, pair, options.flood_seconds)
@@ -67,11 +71,14 @@ def _options() -> argparse.Namespace:
     parser.add_argument("--rounds", type=int, default=5)
     parser.add_argument("--seconds", type=float, default=2, help="duration of each measurement")
     parser.add_argument("--flood-seconds", type=float, default=10)
+    parser.add_argument("--alone", action="store_true", help="only trunkline and the echo")
     return parser.parse_args()
 
 
-def _start(workload: Workload, folder: Path, stack: ExitStack) -> Iterator[tuple[Server, Pair]]:
-    for kind in KINDS:
+def _start(
+    kinds: Sequence[type[Server]], workload: Workload, folder: Path, stack: ExitStack
+) -> Iterator[tuple[Server, Pair]]:
+    for kind in kinds:
         pair = stack.enter_context(veth_pair())
         try:
             with pair.server.entered():
@@ -126,13 +133,12 @@ def _compare(rounds: Rounds) -> Iterator[str]:
         wrong = sum(window.wrong for window in windows)
         checked = sum(window.checked for window in windows)
         rate = median(window.answered / window.seconds for window in windows)
+        record(name, cpu=median(costs[name]))
         print(f"| {name} | {rate:,.0f} | {' | '.join(spreads)} | {lost:,} | {wrong:,}/{checked:,} |")
     print()
     if median(ratios(XdpTrunkline.name, XdpEcho.name)) > MAX_RATIO_TO_ECHO:
         yield f"at most {MAX_RATIO_TO_ECHO} times the CPU time of the AF_XDP echo"
-    if XdpKnot.name not in rounds:
-        yield "less CPU time than Knot DNS with AF_XDP is not shown, because that did not start"
-    elif median(ratios(XdpTrunkline.name, XdpKnot.name)) >= 1:
+    if XdpKnot.name in rounds and median(ratios(XdpTrunkline.name, XdpKnot.name)) >= 1:
         yield "less CPU time than Knot DNS with AF_XDP"
     if any(window.wrong for window in rounds[XdpTrunkline.name]):
         yield "no wrong answer under load"

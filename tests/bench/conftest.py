@@ -9,6 +9,7 @@ from pathlib import Path
 import compare.load
 import compare.servers.echo
 import pytest
+from figures import FILE_VARIABLE
 
 from trunkline.engine import Engine
 
@@ -34,3 +35,11 @@ def engine() -> Iterator[Engine]:
     engine = Engine()
     yield engine
     engine.stop()
+
+
+@pytest.fixture
+def figures_file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """The file in which benchmarks record their figures."""
+    file = tmp_path / "figures.json"
+    monkeypatch.setenv(FILE_VARIABLE, str(file))
+    return file

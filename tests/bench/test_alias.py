@@ -7,12 +7,13 @@ from pathlib import Path
 
 import pytest
 from compare.alias import compare_aliases
-from compare.alias_results import load_alias_results, save_alias_results
-from compare.page import page
 from compare.run import Scale
+from figures import recorded
 
 
-def test_only_trunkline_gives_clients_without_a_subnet_their_own_answer(tmp_path: Path, load: Path) -> None:
+def test_only_trunkline_gives_clients_without_a_subnet_their_own_answer(
+    tmp_path: Path, load: Path, figures_file: Path
+) -> None:
     if not shutil.which("pdns_server"):
         pytest.skip("needs PowerDNS: `make tools` installs it")
     scale = Scale(names=5, rounds=1, seconds=0.2, networks=200, questions=200)
@@ -21,5 +22,7 @@ def test_only_trunkline_gives_clients_without_a_subnet_their_own_answer(tmp_path
     assert shares["trunkline", "ecs"] == shares["trunkline", "src"] == 1
     assert 0 < shares["powerdns", "src"] < 0.5
 
-    save_alias_results(results, tmp_path / "results.json")
-    assert "| trunkline | src | 100.0 % |" in page({}, load_alias_results(tmp_path / "results.json"))
+    for row in results.figures:
+        row.record()
+    assert recorded(figures_file)["trunkline, src"]["own_line"] == 1
+    assert "| 100.0 % |" in " ".join(str(results.table).split())

@@ -39,7 +39,7 @@ def test_the_modules_of_a_benchmark_exist(name: str) -> None:
 
 
 def test_every_benchmark_in_the_docs_exists() -> None:
-    pages: list[Path] = [*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("bench/compare/*.md")]
+    pages: list[Path] = [*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md")]
     names = {name for page in pages for name in re.findall(r"make measure BENCH=([a-z-]+)", page.read_text())}
     assert names
     assert names <= BENCHMARKS.keys()

@@ -5,14 +5,13 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from compare.page import page
-from compare.plot import plot
-from compare.report import report
-from compare.results import Results, load_results, save_results
+from compare.report import record_figures, report
+from compare.results import Results
 from compare.run import Comparison, Scale
 from compare.servers.echo import Echo
 from compare.servers.trunkline import Trunkline
 from compare.workload import QUERY_TYPES
+from figures import recorded
 
 SCALE = Scale(names=20, rounds=1, seconds=0.2, networks=200, questions=500, sample=300, flips=2)
 
@@ -47,13 +46,11 @@ def test_memory_and_start_are_measured(results: Results) -> None:
     assert all(figures.peak > 0 and figures.start_up > 0 for figures in results.servers)
 
 
-def test_results_are_saved_by_number_of_names_and_shown_as_tables_and_plot(results: Results, tmp_path: Path) -> None:
-    file = tmp_path / "results.json"
-    save_results(results, file)
-    save_results(results, file)
-    kept = load_results(file)
-    assert kept == {20: results}
-    for text in (report(results), page(kept)):
-        rows = [line.split("|")[1].strip() for line in text.splitlines() if "| ecs" in line]
-        assert rows[:2] == ["echo", "trunkline"]
-    assert plot(kept).count("<rect") == 3 + 2 * len(results.servers)
+def test_results_are_shown_as_tables_and_recorded(results: Results, figures_file: Path) -> None:
+    rows = [line.split("|")[1].strip() for line in report(results).splitlines() if "| ecs" in line]
+    assert rows[:2] == ["echo", "trunkline"]
+
+    record_figures(results)
+    figures = recorded(figures_file)
+    assert (figures["scale"]["names"], figures["echo"]["ratio"]) == (20, 1)
+    assert (figures["trunkline"]["asked"], figures["trunkline"]["peak"]) == (300, results.servers[1].peak)

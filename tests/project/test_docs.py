@@ -114,7 +114,7 @@ def code_blocks(path: Path) -> list[str]:
     return [re.sub(r"(^|\s+)# .*", "", block) for block in BLOCK.findall(path.read_text())]
 
 
-GUIDES = sorted(page for page in (ROOT / "docs").glob("*.md") if page.name != "performance.md")
+GUIDES = sorted((ROOT / "docs").glob("*.md"))
 CHINESE = {"README.md": "README.zh-CN.md", **{f"docs/{page.name}": f"docs/zh-CN/{page.name}" for page in GUIDES}}
 """Each guide, and its translation."""
 

@@ -96,8 +96,7 @@ NOT_IN_GUIDES = {
 QUOTED = re.compile(r"^```.*?^```$|`[^`]*`|\]\([^)]*\)|“[^”]*”", re.DOTALL | re.MULTILINE)
 """Code, targets of links, and labels of the console, which are as the product shows them."""
 
-GENERATED = ROOT / "docs" / "performance.md"
-GUIDES = {*ROOT.glob("README*.md"), *ROOT.glob("docs/*.md"), *ROOT.glob("docs/zh-CN/*.md")} - {GENERATED}
+GUIDES = {*ROOT.glob("README*.md"), *ROOT.glob("docs/*.md"), *ROOT.glob("docs/zh-CN/*.md")}
 
 
 @cache

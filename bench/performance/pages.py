@@ -1,0 +1,64 @@
+"""Fills the templates of the page Performance and of the README's section with the figures, in both languages."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+import jinja2
+from benchmarks import ROOT
+
+from performance.runs import Run
+
+PAGES = {"page.md": ROOT / "docs/performance.md", "page.zh-CN.md": ROOT / "docs/zh-CN/performance.md"}
+"""The file that each template writes."""
+
+SECTIONS = {"readme.md": ROOT / "README.md", "readme.zh-CN.md": ROOT / "README.zh-CN.md"}
+"""The file in which each template replaces the section with the same heading."""
+
+
+def pages(runs: Mapping[str, Run]) -> dict[Path, str]:
+    """The new text of each file. A template that uses a figure which no benchmark has recorded raises an error."""
+    templates = jinja2.Environment(
+        loader=jinja2.FileSystemLoader(Path(__file__).with_name("templates")),
+        undefined=jinja2.StrictUndefined,
+        keep_trailing_newline=True,
+        trim_blocks=True,
+    )
+    templates.filters["digits"] = digits
+    variables = _variables(runs)
+    texts = {path: templates.get_template(name).render(variables) for name, path in PAGES.items()}
+    for name, path in SECTIONS.items():
+        section = templates.get_template(name).render(variables)
+        texts[path] = _with_section(path.read_text(encoding="utf-8"), section)
+    return texts
+
+
+def digits(value: float, significant: int = 2) -> str:
+    """A number with so many significant digits, and without an exponent: `0.0071`, `4.0` or `190,000`."""
+    rounded = f"{value:.{significant - 1}e}"
+    exponent = int(rounded.partition("e")[2])
+    decimals = max(significant - 1 - exponent, 0)
+    return f"{float(rounded):,.{decimals}f}"
+
+
+def _variables(runs: Mapping[str, Run]) -> dict[str, Any]:
+    """The figures of each part under its name, the commands, and the conditions of the comparison."""
+    variables: dict[str, Any] = {name: run.figures for name, run in runs.items()}
+    variables["command"] = {name: f"`{run.command}`" for name, run in runs.items()}
+    variables["dates"] = sorted({run.date for run in runs.values()})
+    variables["commits"] = sorted({f"`{run.versions['commit']}`" for run in runs.values()})
+    variables["machine"] = runs["compare"].machine
+    variables["versions"] = runs["compare"].versions
+    return variables
+
+
+def _with_section(text: str, section: str) -> str:
+    """The text with this section instead of the one that has the same heading."""
+    heading = section.partition("\n")[0]
+    old_section = re.search(rf"^{heading}\n.*?(?=^## )", text, re.DOTALL | re.MULTILINE)
+    if old_section is None:
+        raise ValueError(f"there is no section {heading!r} to replace")
+    return text.replace(old_section[0], f"{section}\n")

@@ -1,0 +1,112 @@
+"""Runs the benchmarks of the page, and saves their figures together with the conditions."""
+
+from __future__ import annotations
+
+import os
+import platform
+import subprocess
+import tempfile
+from collections.abc import Mapping
+from dataclasses import dataclass
+from datetime import UTC, datetime
+from pathlib import Path
+
+from benchmarks import ROOT, run_benchmark
+from compare.servers.debian import version_of
+from figures import FILE_VARIABLE, Figures, recorded
+from pydantic import TypeAdapter
+
+from trunkline import __version__
+
+RUNS_FILE = Path(__file__).with_name("figures.json")
+"""It is committed, so that the text of the page can change without a new measurement."""
+
+
+@dataclass(frozen=True, slots=True)
+class Part:
+    """A benchmark of `make measure`, and its options."""
+
+    benchmark: str
+    options: str = ""
+
+    @property
+    def command(self) -> str:
+        """The command that repeats the measurement."""
+        command = f"make measure BENCH={self.benchmark}"
+        return f'{command} OPTIONS="{self.options}"' if self.options else command
+
+
+PARTS = {
+    "sizing": Part("sizing"),
+    "compare": Part("compare", "--no-count"),
+    "compare_large": Part("compare", "--no-count --names 10000"),
+    "xdp": Part("xdp", "--alone"),
+    "signatures": Part("signatures"),
+    "sticky": Part("sticky"),
+    "dnstap": Part("dnstap"),
+    "spill": Part("spill"),
+    "alias": Part("alias"),
+    "flatten": Part("flatten"),
+    "references": Part("references"),
+    "zone": Part("zone"),
+    "writers": Part("writers"),
+    "logs": Part("logs"),
+    "provinces": Part("provinces"),
+}
+"""By the names that the templates use."""
+
+
+@dataclass(frozen=True, slots=True)
+class Run:
+    """The figures of a part, and when, where and with which software they were measured."""
+
+    command: str
+    date: str
+    machine: str
+    versions: dict[str, str]
+    figures: Figures
+
+
+_RUNS = TypeAdapter(dict[str, Run])
+
+
+def load_runs(path: Path = RUNS_FILE) -> dict[str, Run]:
+    """The saved runs by the name of their part."""
+    return _RUNS.validate_json(path.read_bytes()) if path.exists() else {}
+
+
+def save_runs(runs: Mapping[str, Run], path: Path = RUNS_FILE) -> None:
+    """Replaces the saved runs."""
+    path.write_bytes(_RUNS.dump_json(dict(runs), indent=1) + b"\n")
+
+
+def measure(part: Part) -> Run:
+    """Runs a benchmark. Raises SystemExit if it fails."""
+    with tempfile.TemporaryDirectory() as folder:
+        file = Path(folder) / "figures.json"
+        run_benchmark(part.benchmark, part.options.split(), {FILE_VARIABLE: str(file)})
+        figures = recorded(file)
+    today = datetime.now(UTC).date().isoformat()
+    return Run(part.command, today, machine(), _versions(), figures)
+
+
+def machine() -> str:
+    """The processor, the number of cores, the memory and the kernel."""
+    cpu_info = Path("/proc/cpuinfo").read_text().splitlines()
+    models = (line.partition(": ")[2] for line in cpu_info if line.startswith("model name"))
+    processor = next(models, platform.machine())
+    memory = os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES") / 2**30
+    kernel = platform.release().partition("-")[0]
+    return f"{os.cpu_count()} × {processor}, {memory:.0f} GiB, Linux {kernel}"
+
+
+def _versions() -> dict[str, str]:
+    """The other name servers are Debian's packages. The commit is the last one that changed the product."""
+    last_commit = ["git", "log", "-1", "--format=%h", "--", "src", "engine"]
+    return {
+        "trunkline": __version__,
+        "commit": subprocess.check_output(last_commit, cwd=ROOT, text=True).strip(),
+        "python": platform.python_version(),
+        "gdnsd": version_of("gdnsd").partition("-")[0],
+        "knot": version_of("knot").partition("-")[0],
+    }
