@@ -42,6 +42,8 @@ def main() -> None:
     (trunkline,) = (figures for figures in results.servers if figures.server == Trunkline.name)
     if any(truth.wrong or truth.silent or truth.unsafe for truth in trunkline.truth.values()):
         sys.exit("trunkline has wrong or missing answers, or unsafe scopes")
+    if any(window.wrong for windows in trunkline.rounds.values() for window in windows):
+        sys.exit("trunkline has wrong answers under load")
 
 
 def _arguments() -> argparse.Namespace:

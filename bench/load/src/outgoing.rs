@@ -8,7 +8,7 @@ use crate::syscalls::{SendBuffers, BATCH};
 /// The maximum size of a datagram that the kernel splits into segments: less than 64 KiB with its headers.
 const MAX_GSO_BYTES: usize = 60_000;
 
-/// Consecutive messages of the same length and source.
+/// Consecutive messages of the same length, or one message with its own source address.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GsoBatch {
     /// Their range in the buffer.
@@ -52,9 +52,10 @@ impl Outgoing {
         let length = message.len();
         self.bytes.extend_from_slice(message);
         self.bytes[start..start + 2].copy_from_slice(&id.to_be_bytes());
+        // A datagram has one control message, which either sets its source or splits it into segments.
         match self.batches.last_mut() {
             Some(last)
-                if (last.length, last.source) == (length, source)
+                if (last.length, last.source, source) == (length, None, None)
                     && last.messages() < self.max_segments
                     && last.range.len() + length <= MAX_GSO_BYTES =>
             {
@@ -83,7 +84,7 @@ mod tests {
     const SOURCE: Option<Ipv4Addr> = Some(Ipv4Addr::new(127, 0, 0, 7));
 
     #[test]
-    fn only_consecutive_messages_of_one_length_and_source_are_combined() {
+    fn only_consecutive_messages_of_one_length_without_a_source_are_combined() {
         let batch_sizes = |lengths: &[(usize, Option<Ipv4Addr>)]| {
             let mut outgoing = Outgoing::to(None, 3);
             for &(length, source) in lengths {
@@ -101,7 +102,7 @@ mod tests {
             "no more than allowed"
         );
         assert_eq!(batch_sizes(&[(20, None), (21, None), (20, None)]), [1, 1, 1]);
-        assert_eq!(batch_sizes(&[(20, SOURCE), (20, SOURCE), (20, None)]), [2, 1]);
+        assert_eq!(batch_sizes(&[(20, SOURCE), (20, SOURCE), (20, None)]), [1, 1, 1]);
         assert_eq!(
             batch_sizes(&[(25_000, None), (25_000, None), (25_000, None)]),
             [2, 1],
