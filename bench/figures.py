@@ -9,7 +9,7 @@ from pathlib import Path
 FILE_VARIABLE = "BENCH_FIGURES"
 """The environment variable that names the file for the figures. Without it, a benchmark only prints them."""
 
-Figures = dict[str, dict[str, float | str]]
+Figures = dict[str, dict[str, int | float | str]]
 """Values by their subject, such as a server, and by their name."""
 
 

@@ -36,6 +36,9 @@ POOLS_PER_FILE = 20_000
 CHECKED_NAMES = 1_000
 """The answers of at most so many names are compared with the expected ones."""
 
+SETTLE_SECONDS = 20
+"""The node needs some time to save its snapshot, and to spread the checks, which all began at once."""
+
 FAILURES = 3
 MIN_SHARE_OF_CHECKS = 0.9
 """The node keeps up if it makes this share of the checks that are due while it is measured."""
@@ -62,7 +65,7 @@ SIZES = (
     Size(names=10_000, pools=1_000, interval=10),
     Size(names=100_000, pools=1_000, interval=10),
     Size(names=1_000, pools=1_000, interval=10),
-    Size(names=10_000, pools=10_000, interval=30),
+    Size(names=10_000, pools=10_000, interval=60),
     Size(names=100_000, pools=100_000, interval=0),
 )
 CONSOLE_SIZE = Size(names=1_000, pools=100, interval=10)
@@ -198,9 +201,8 @@ def _cost_of_checks(node: Node, web: subprocess.Popen[str], size: Size) -> tuple
     """The checks per second and the node's share of a core during one interval, after the first rounds."""
     seconds = max(size.interval, 10)
     if size.interval:
-        wait_for(lambda: count_requests(web) >= 2 * size.servers, "two rounds of checks")
-    else:
-        time.sleep(seconds)  # the node saves its snapshot meanwhile
+        wait_for(lambda: count_requests(web) >= size.servers, "first round of checks")
+    time.sleep(max(seconds, SETTLE_SECONDS))
     requests_before = count_requests(web)
     cpu_before = node.worked()
     time.sleep(seconds)
@@ -241,11 +243,18 @@ def _time_failover(node: Node, web: subprocess.Popen[str]) -> float:
 def _time_restart(node: Node) -> float:
     """Seconds from the start of the process to its first answer, which comes from the saved snapshot."""
     node.stop()
-    began = time.time()
-    node.start()
-    with DnsClient(node.dns) as client:
-        answered_at = await_answer(client, (name_of(0), CLIENTS["unicom"]), _endpoint(0, "unicom"))
-    return answered_at - began
+    began = time.monotonic()
+    node.launch()
+    wait_for(lambda: _answers(node), "answer after the restart", pause=0.001)
+    seconds = time.monotonic() - began
+    node.read_ports()
+    return seconds
+
+
+def _answers(node: Node) -> bool:
+    with suppress(ConnectionRefusedError), DnsClient(node.dns) as client:  # at first the port is closed
+        return client.query((name_of(0), CLIENTS["unicom"]), timeout=0.05) == _endpoint(0, "unicom")
+    return False
 
 
 if __name__ == "__main__":
