@@ -36,10 +36,13 @@ class Part:
         return f'{command} OPTIONS="{self.options}"' if self.options else command
 
 
+MANY_ROUNDS = "--rounds 21 --seconds 1"
+"""The speed of a virtual machine changes within seconds. With five rounds, two runs differed by a fifth."""
+
 PARTS = {
     "sizing": Part("sizing"),
-    "compare": Part("compare", "--no-count"),
-    "compare_large": Part("compare", "--no-count --names 10000"),
+    "compare": Part("compare", f"--no-count {MANY_ROUNDS}"),
+    "compare_large": Part("compare", f"--no-count {MANY_ROUNDS} --names 10000"),
     "xdp": Part("xdp", "--alone"),
     "signatures": Part("signatures"),
     "sticky": Part("sticky"),
