@@ -4,13 +4,11 @@ from __future__ import annotations
 
 import re
 import socket
-import threading
 from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 
-import dns.message
 import httpx
 import pytest
 from playwright.sync_api import Browser, Page, ViewportSize, expect
@@ -21,6 +19,7 @@ from tests.console.translated_steps import CLIENT, button, in_both_languages
 from tests.support.given import address, domain, monitor, override, pool, zone
 from tests.support.ports import free_port
 from tests.support.processes import Node, running_node
+from tests.support.steady_queries import steady_queries
 from tests.support.waiting import eventually
 from trunkline.client import Client
 from trunkline.console.i18n import Translator
@@ -79,26 +78,6 @@ def documents(port: int) -> list[Document]:
         override("drained", "drain", "new disks"),
         Maintenance(name="good", reason="kernel update", starts=starts, ends=starts + timedelta(hours=1)),
     ]
-
-
-@contextmanager
-def steady_queries(node: Node, name: str) -> Iterator[None]:
-    """Ten queries a second, so that an overload lasts however long the tests take."""
-    query = dns.message.make_query(name, "A").to_wire()
-    has_ended = threading.Event()
-
-    def send() -> None:
-        with socket.socket(type=socket.SOCK_DGRAM) as sender:
-            while not has_ended.wait(0.1):
-                sender.sendto(query, (node.host, node.dns))
-
-    thread = threading.Thread(target=send)
-    thread.start()
-    try:
-        yield
-    finally:
-        has_ended.set()
-        thread.join()
 
 
 @pytest.fixture(scope="module")

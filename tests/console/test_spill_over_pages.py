@@ -6,6 +6,7 @@ from playwright.sync_api import expect
 
 from tests.console.steps import SIZES, card, choose
 from tests.support import given
+from tests.support.steady_queries import steady_queries
 from tests.support.waiting import eventually
 from trunkline.console.canvas.graph import _share_rows
 from trunkline.console.i18n import Translator
@@ -26,7 +27,7 @@ IS_CUT_OFF = "(text) => text.scrollWidth > text.clientWidth || text.scrollHeight
 def test_pages_show_the_shares(console, open_page):
     """Both servers are too small, so the shares follow their capacities whatever the rate of queries is."""
     node = console.tutorial.node
-    with node.client() as client, socket.socket(type=socket.SOCK_DGRAM) as sender:
+    with node.client() as client, socket.socket(type=socket.SOCK_DGRAM) as sender, steady_queries(node, NAME):
         client.apply(
             [
                 given.address("server-small", "192.0.2.1", capacity=3),

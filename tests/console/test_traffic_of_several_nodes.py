@@ -12,6 +12,7 @@ from tests.console.console_server import Console, running_console
 from tests.console.steps import IS_AS_WIDE_AS_THE_WINDOW, PHONE
 from tests.support import given
 from tests.support.processes import GTM, running_node
+from tests.support.steady_queries import steady_queries
 from tests.support.waiting import eventually
 from trunkline.console.i18n import Translator
 from trunkline.console.series_panels import node_curves
@@ -33,6 +34,7 @@ def test_the_page_of_an_address_has_the_queries_of_another_node(tmp_path: Path, 
         second = stack.enter_context(running_node(tmp_path / "ns2", "--place", "ns2", *resolver, *follow))
         url = stack.enter_context(running_console(f"http://127.0.0.1:{first.http}", first.state))
         eventually(second.is_fresh)
+        stack.enter_context(steady_queries(second, GTM))
         eventually(lambda: second.ask("11.0.0.1") and api.loads(["web"]).addresses[0].summed.now > 2)
         for locale, (note, rate, used) in TEXTS.items():
             viewport = PHONE if locale == "zh-CN" else None

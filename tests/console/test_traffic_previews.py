@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from typing import Any
 
 import pytest
@@ -13,22 +14,23 @@ from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
 from tests.console.steps import IS_AS_WIDE_AS_THE_WINDOW, PHONE, TABLES_THAT_SCROLL
 from tests.support.given import address
-from tests.support.processes import CLIENTS
+from tests.support.processes import CLIENTS, GTM
+from tests.support.steady_queries import steady_queries
 from tests.support.waiting import eventually
 
 NUMBER = r"([\d.]+)"
 
 
 @pytest.fixture
-def busy(console: TutorialConsole) -> TutorialConsole:
-    """Clients of China Telecom have just sent more queries than the server of China Mobile could take."""
+def busy(console: TutorialConsole) -> Iterator[TutorialConsole]:
+    """Clients of China Telecom send more queries than the server of China Mobile could take."""
     node = console.tutorial.node
-    with node.client() as client:
+    with node.client() as client, steady_queries(node, GTM, client=CLIENTS["telecom"]):
         client.apply([address(**{**client.get("address", "server-mobile").body, "capacity": 1})])
         for _ in range(150):
             node.ask(CLIENTS["telecom"])
         eventually(lambda: client.loads(["server-telecom"]).addresses[0].now > 2)
-    return console
+        yield console
 
 
 def check_failover(within: Locator, warning: str) -> None:
