@@ -14,6 +14,7 @@ from tests.support.waiting import eventually
 from trunkline.cli import drain
 from trunkline.cli.errors import TEST_FAILED
 from trunkline.client import Client
+from trunkline.documents.settings import Brake, Settings
 
 pytestmark = pytest.mark.usefixtures("tutorial")
 
@@ -52,6 +53,16 @@ def test_a_simulation_lists_changed_answers_and_lost_lines(run: Run, gtm: Client
     assert "server-telecom" in output
     assert "gtm.example.com/A: clients on telecom would lose their own line, and get 127.1.1.1 (" in output
     assert "1 steered answer would change" in output
+
+
+def test_a_simulation_says_that_the_brake_may_let_the_first_answers_change(run: Run, gtm: Client) -> None:
+    gtm.put(monitor("far", port=1, interval=3600, evaluation_count=100))
+    gtm.patch("address", "server-telecom", {"monitors": ["far"]})
+    assert "brake" not in run("simulate", "--line", "telecom").stdout
+    gtm.put(Settings(brake=Brake(per_cent=1)))
+    output = run("simulate", "--line", "telecom").stdout
+    assert "would hold the changes until it is released" in output
+    assert "the first answers may still change" in output
 
 
 def test_a_drain_shows_when_caches_expire(run: Run) -> None:
