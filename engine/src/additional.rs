@@ -31,12 +31,13 @@ pub struct AdditionalSection<'w, 'r, 'm> {
     snapshot: &'w Snapshot,
     zone: &'w Zone,
     response: &'r mut Response<'m>,
-    /// The record sets so far. Each is included once, however many records point to its host (RFC 2181 section 5).
+    /// The record sets that were added so far. Each set is included only once, even if several records point
+    /// to its host (RFC 2181 section 5).
     added: Vec<&'w Records>,
 }
 
 impl<'w, 'r, 'm> AdditionalSection<'w, 'r, 'm> {
-    /// Starts the additional section of `response`. Records of other zones than `zone` are never added.
+    /// Starts the additional section of `response`. Only records of `zone` are added.
     pub fn new(snapshot: &'w Snapshot, zone: &'w Zone, response: &'r mut Response<'m>) -> Self {
         Self {
             snapshot,

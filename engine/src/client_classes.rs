@@ -45,7 +45,8 @@ pub struct ClientClasses {
     pub v4: Ranges<u32>,
     /// The classes of IPv6 addresses.
     pub v6: Ranges<u128>,
-    /// The class of private addresses that match no line but `default`. Client subnets in it are ignored.
+    /// The class of those private addresses that match only the line `default`. A client subnet in this class
+    /// is ignored.
     pub private: Option<u16>,
 }
 

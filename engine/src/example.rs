@@ -94,7 +94,8 @@ fn zone() -> Vec<u8> {
         (b"sub", 2, &alias),
         (b"mail", 1, b"abcd"),
     ] {
-        // The name, the number of its record sets, and of the only set: type, TTL, number of records, and data.
+        // The name and the number of its record sets. Its only set follows: type, TTL, number of records, and
+        // data.
         step.extend(name(label));
         step.extend(1u16.to_le_bytes());
         step.extend(kind.to_le_bytes());

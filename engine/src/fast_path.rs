@@ -26,7 +26,7 @@ use crate::wire::response::QUESTION_POINTER;
 use crate::wire::{kind, option, rcode, CLASS_IN, QUESTION_AT};
 use crate::worker::Worker;
 
-/// The number of bytes in which the end of the name is searched: the longest name, plus one byte.
+/// How many bytes are searched for the end of the name: the longest name, plus one byte.
 const NAME_WINDOW_LENGTH: usize = 256;
 /// The length of the question after its name.
 const TYPE_AND_CLASS_LENGTH: usize = 4;
@@ -70,8 +70,8 @@ struct SimpleQuery {
 }
 
 impl SimpleQuery {
-    /// Reads the rest of a message after the name, which ends at `name_end`. Returns `None` if the fast path cannot
-    /// answer it.
+    /// Reads the part of a message that follows the name. The name ends at `name_end`. Returns `None` if the
+    /// fast path cannot answer the query.
     #[inline(always)]
     fn read(query: &Datagram, name_end: usize, sender: impl FnOnce() -> IpAddr) -> Option<Self> {
         // A slice of fixed length, whatever the length of the message: no further bounds checks are needed.
@@ -188,8 +188,8 @@ impl<'s> FastPath<'s> {
         }
     }
 
-    /// Turns the query into the response, and returns its outcome and what was selected for the client. Returns nothing,
-    /// and changes nothing, if the fast path cannot answer it.
+    /// Turns the query into the response. Returns the outcome, the steered data of the name, and the match
+    /// for the client. If the fast path cannot answer the query, returns `None` and changes nothing.
     #[inline(always)]
     pub fn answer(
         &self,
@@ -223,8 +223,8 @@ impl<'s> FastPath<'s> {
         // The first eight bytes of the header: id, flags, and the numbers of questions and answers.
         let id_and_rd = u64::from_be_bytes(*front) & ID_AND_RD;
         *front = (id_and_rd | AUTHORITATIVE_RESPONSE | records.count as u64).to_be_bytes();
-        // The OPT record moves behind the records. Without one, or without a client subnet, some of these bytes are
-        // written after the end of the message, where they are ignored.
+        // The OPT record moves behind the answer records. If the query has no OPT record or no client subnet,
+        // some of these bytes are written after the end of the message, where they are ignored.
         let do_flag = u64::from_be_bytes(*opt.first_chunk()?) & OPT_DO;
         // The payload size is in the fourth and fifth of the OPT record's first eight bytes.
         let payload_size = u64::from(MAX_UDP_PAYLOAD) << 24;

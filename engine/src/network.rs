@@ -1,4 +1,5 @@
-//! IP networks: the /24 or /56 that limits count a client under, and prefixes from the settings.
+//! IP networks: a client's /24 or /56, to which rate and connection limits apply, and prefixes from the
+//! settings.
 
 use std::net::IpAddr;
 

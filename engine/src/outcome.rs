@@ -15,8 +15,8 @@ pub struct Outcome {
     pub has_valid_cookie: bool,
     /// The query has a TSIG signature. Python verifies it, and signs the response.
     pub signed: bool,
-    /// The offset of the name that rate limits count; see `Resolution`. The name is in the question, so the
-    /// offset is the same in query and response.
+    /// The offset of the name under which the response is counted for rate limits; see `Resolution`. The name
+    /// is in the question, so the offset is the same in query and response.
     pub counts_as: u16,
     /// The queried name exists without a wildcard, so it is not a random name of a flood; see `Resolution`.
     pub is_listed: bool,

@@ -1,4 +1,5 @@
-//! Finds the answer for a client's address, and the prefix around the address for which it is valid (its scope).
+//! Finds the answer for a client's address, and its scope: the prefix around that address for which the
+//! answer is valid.
 //!
 //! A client class is a set of addresses that get the same answer for every name. A line is a set of client networks,
 //! such as those of a carrier: queries are counted by line. A plan does not contain the answers and lines themselves,
@@ -11,9 +12,9 @@
 //! ```
 //!
 //! Neighbouring ranges with the same answer share a scope, whatever their lines, unless they are in different
-//! groups. Clients are in different groups if their answers can differ after a change of health, even if they are equal
-//! now. Such clients must not share a scope: some resolvers refresh a cached answer by querying for its whole scope,
-//! and would continue to give all of them the same answer.
+//! groups. Clients are in different groups if their answers can differ after a change of health, even if the
+//! answers are equal now. Such clients must not share a scope. Some resolvers refresh a cached answer with
+//! one query for its whole scope, so they would continue to give all these clients the same answer.
 
 use std::collections::HashMap;
 use std::mem;
@@ -176,8 +177,8 @@ impl Plans {
         Ok(plan)
     }
 
-    /// Removes unused plans, but only when their number may have doubled: looking at all of them for each new plan
-    /// would take quadratic time.
+    /// Removes unused plans, but only if `by_input` has about doubled since the last cleanup. Checking all
+    /// plans for each new plan would take quadratic time.
     fn remove_unused(&mut self) {
         if self.by_input.len() > self.cleanup_size {
             self.by_input.retain(|_, plan| plan.strong_count() > 0);

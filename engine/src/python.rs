@@ -249,7 +249,8 @@ impl Engine {
         let client = client_of(client, port, tcp)?;
         let mut worker = worker.lock().unwrap_or_else(PoisonError::into_inner);
         worker.begin_batch();
-        // Answering the message again gives the tap its line. This worker's counters are not used for anything.
+        // The message is answered again only so that the tap learns the client's line. This worker's counters
+        // are not used for anything.
         respond(
             &self.published.current(),
             message,
@@ -400,8 +401,8 @@ impl Engine {
         Ok(self.published.requests.descriptor()?)
     }
 
-    /// Takes all waiting requests: those over UDP, and those over TCP. Each of the latter is a tuple with the fields of
-    /// the Python class `ConnectionRequest`.
+    /// Takes all waiting requests, in one list for UDP and one for TCP. A TCP request is a tuple with the
+    /// fields of the Python class `ConnectionRequest`.
     #[allow(clippy::type_complexity)]
     fn take_requests(&self) -> (Vec<Request>, Vec<(RawFd, String, u16, &'static str, Vec<u8>)>) {
         let (datagrams, connections) = self.published.requests.take();

@@ -1,4 +1,4 @@
-//! An index into sorted addresses that is small enough for the CPU caches. It narrows down where to
+//! An index into sorted addresses. The index is small enough for the CPU caches. It narrows down where to
 //! search, so that only a few of the addresses have to be read.
 
 use std::fmt::Debug;
@@ -6,7 +6,7 @@ use std::ops::Range;
 
 use crate::search_tree::SearchTree;
 
-/// The mean number of addresses that remain to be searched after the index.
+/// The mean number of addresses that remain to be searched after a lookup in the index.
 const STARTS_PER_ENTRY: usize = 4;
 
 /// An IP address as a number: `u32` for IPv4, `u128` for IPv6.

@@ -23,8 +23,8 @@ const OPCODE_QUERY: u8 = 0;
 const OPCODE_NOTIFY: u8 = 4;
 const OPCODE_UPDATE: u8 = 5;
 
-/// The kinds of requests that at least one zone accepts, as one bit for each kind. Python gets only these kinds. The
-/// engine answers the others with an error.
+/// The kinds of requests that at least one zone accepts, as one bit for each kind. Python gets only
+/// these kinds. The engine answers requests of other kinds with an error.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct RequestKinds(pub u8);
 
@@ -141,7 +141,7 @@ impl Requests {
         Ok(self.waker.get_or_init(|| waker).as_raw_fd())
     }
 
-    /// Takes all requests, the oldest first, and then all signed queries.
+    /// Takes all requests, the oldest first. In the list of datagrams, signed queries come last.
     pub fn take(&self) -> (Vec<DatagramRequest>, Vec<ConnectionRequest>) {
         if let Some(waker) = self.waker.get() {
             waker.clear();

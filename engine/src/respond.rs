@@ -2,8 +2,8 @@
 //! record.
 //!
 //! The OPT record holds the options of EDNS (RFC 6891), such as the client subnet: the network of the user for whom a
-//! resolver sends the query (RFC 7871). For a steered name, this network or else the sender's address decides which
-//! records are returned.
+//! resolver sends the query (RFC 7871). For a steered name, this network decides which records are returned.
+//! Without a client subnet, the sender's address decides.
 
 use crate::client::{Client, ClientAddress, Transport};
 use crate::cookie::Validity;
@@ -26,8 +26,8 @@ const MAX_TCP_RESPONSE_LENGTH: usize = 65_535;
 /// Writes the response to `message` into `out`. Returns `None` if the message must not be answered. `worker` has the
 /// counters and random numbers of this thread.
 ///
-/// A message is not answered if it is a response itself, because two servers could otherwise answer each other for
-/// ever, or if it is shorter than a header.
+/// A message is not answered if it is shorter than a header, or if it is itself a response. Two servers that
+/// answered responses could answer each other for ever.
 pub fn respond(
     snapshot: &Snapshot,
     message: &[u8],

@@ -188,8 +188,9 @@ pub fn join_private<A: Address>(entry: ClassEntry, ranges: &mut [MergedRange<A>]
 
 /// The index of the first range, and of each range whose entry differs from the previous range's.
 ///
-/// The loop writes every index, but advances only if the entry has changed, so other indexes are overwritten. An `if`
-/// would be an unpredictable branch, and several times slower.
+/// The loop writes every index, but `count` advances only if the entry has changed. So the index of a range
+/// with an unchanged entry is overwritten by the next index. An `if` would be an unpredictable branch, and
+/// several times slower.
 fn change_points(classes: &[u16], entries: &[ClassEntry]) -> Vec<u32> {
     let mut indexes = vec![0; classes.len()];
     let Some(&first_class) = classes.first() else {

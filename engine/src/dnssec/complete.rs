@@ -145,8 +145,8 @@ impl<'a> Part<'a> {
     }
 }
 
-/// Adds an NSEC record to a negative answer. Adds the DS records to a delegation, or the proof that it has
-/// none.
+/// Adds an NSEC record to a negative answer. To a delegation, adds its DS records or the proof that it has no
+/// DS records.
 fn prove<'a>(
     snapshot: &'a Snapshot,
     request: Request,
@@ -197,9 +197,9 @@ fn prove<'a>(
     }
 }
 
-/// Marks the addresses of name servers below their own zone `cut` as required: without this glue the
-/// delegation cannot be followed (RFC 9471). Glue is not signed even if we host the delegated zone too,
-/// because that zone's own records may differ.
+/// Marks the glue as required, because the delegation cannot be followed without it (RFC 9471). Glue is the
+/// addresses of name servers whose names are within the delegated zone `cut`. It is not signed even if we
+/// host the delegated zone too, because that zone's own records may differ.
 fn require_glue(cut: &[u8], parts: &mut [Part<'_>]) {
     for part in parts {
         if part.set.section == Section::Additional && is_within(part.set.owner.as_wire(), cut) {

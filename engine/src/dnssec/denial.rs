@@ -1,6 +1,7 @@
 //! NSEC records, which prove that a name has no records of a type: Compact Denial of Existence (RFC 9824).
 //!
-//! Each NSEC record covers only the queried name. If that name does not exist, the record has the type NXNAME.
+//! Each NSEC record covers only the queried name. If that name does not exist, the record lists the
+//! type NXNAME.
 
 use crate::snapshot::records::record_head;
 use crate::snapshot::zone::Zone;

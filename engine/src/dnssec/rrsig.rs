@@ -15,8 +15,9 @@ const TAG_AT: usize = 16;
 
 const HOUR: u32 = 3600;
 const DAY: u32 = 24 * HOUR;
-/// A signature expires this long after the start of the day on which it is made, which is in 7 to 8 days. So caches can
-/// keep records as long as their TTL says. It is valid from an hour before that day, for clients whose clock is slow.
+/// A signature expires this long after the start of the day on which it is made. A new signature is therefore
+/// valid for 7 to 8 more days, so caches can keep records as long as their TTL says. The validity begins an
+/// hour before the start of that day, for clients whose clock is slow.
 const VALIDITY: u32 = 8 * DAY;
 
 /// The data that is signed: an RRSIG record without its signature, and the record set.
@@ -35,8 +36,8 @@ impl SignedData {
         let (head, _) = records.first()?.split_first_chunk::<RECORD_HEAD_LENGTH>()?;
         let [kind_high, kind_low, _, _, ttl @ .., _, _] = *head;
         let kind = u16::from_be_bytes([kind_high, kind_low]);
-        // All signatures of one day are made from the same data, so they can be cached. The day begins at a different
-        // time for each name, so that they do not all have to be renewed at once.
+        // The signed data of a record set stays the same for a day, so its signature can be cached. The day
+        // begins at a different time for each name, so that the signatures are not all renewed at once.
         let shift_of_name = NameHash::of(owner).bucket() as u32 % DAY;
         let time_of_day = now.wrapping_add(shift_of_name) % DAY;
         let start_of_day = now.wrapping_sub(time_of_day);

@@ -1,9 +1,9 @@
 //! A cache of signatures: computing a signature takes a hundred times as long as looking it up.
 //!
-//! Clients can invent any number of names that do not exist or that a wildcard matches, and each needs a signature of
-//! its own. So these names have a separate cache, and each thread makes only a limited number of their signatures per
-//! second. Above the limit, responses over UDP are truncated. Real clients then ask again over TCP, while a flood from
-//! forged addresses costs little time.
+//! Clients can invent any number of names that do not exist or that a wildcard matches, and each such name
+//! needs its own signature. So invented names have a separate cache, and each thread makes only a limited
+//! number of signatures for them per second. Above the limit, responses over UDP are truncated. Real clients
+//! then ask again over TCP, while a flood from forged addresses costs little time.
 
 use std::collections::hash_map::RandomState;
 use std::hash::BuildHasher;

@@ -1,5 +1,5 @@
-//! Appends frames to a file, which is a complete stream after each write: the frames replace its STOP, and a new STOP
-//! follows them.
+//! Appends frames to a file. The file is a complete stream after each write: the new frames overwrite the
+//! STOP frame at its end, and a new STOP frame follows them.
 //!
 //! The file is opened and locked anew for each write. So it can be renamed or deleted at any time, and the two processes
 //! of a hot upgrade can share it.
@@ -26,13 +26,15 @@ pub fn append(path: &Path, frames: &[u8]) -> io::Result<()> {
     let written = file.write_all_at(frames, end);
     let result = written.and_then(|()| file.write_all_at(STOP_FRAME, end + frames.len() as u64));
     if result.is_err() {
-        // The former STOP has had this space, so this succeeds on a full disk. If not, the next write repairs the file.
+        // The STOP frame goes back into the space that it had before, so this works even on a full disk. If
+        // it fails anyway, the next write repairs the file.
         let _ = cut_off(&file, end);
     }
     result
 }
 
-/// Opens and locks the file. If it is renamed or deleted during the wait for the lock, the next one is opened.
+/// Opens and locks the file. If the file is renamed or deleted during the wait for the lock, opens the path
+/// again.
 fn open_locked(path: &Path) -> io::Result<File> {
     let mut options = OpenOptions::new();
     options.read(true).write(true).create(true).mode(0o640);
@@ -58,8 +60,8 @@ fn is_at(file: &File, path: &Path) -> io::Result<bool> {
     }
 }
 
-/// Renames a damaged file, unless it was rotated while it was read. A symbolic link to it stays, so that the next file
-/// is on the same disk.
+/// Renames a damaged file, unless it was rotated while it was read. If `path` is a symbolic link, its target
+/// is renamed and the link stays, so that the next file is created on the same disk.
 fn set_aside(file: &File, path: &Path) -> io::Result<()> {
     if !is_at(file, path)? {
         return Ok(());
@@ -71,8 +73,9 @@ fn set_aside(file: &File, path: &Path) -> io::Result<()> {
     rename(real_path, kept_path)
 }
 
-/// The offset of the file's STOP. A new file gets its START, and an interrupted write is repaired. Returns `None` if the
-/// file has other damage: cutting that off could delete messages.
+/// The offset of the file's STOP frame. Writes the START frame to a new file, and repairs a file whose
+/// last write was interrupted. Returns `None` if the file has other damage, because cutting off the damaged
+/// part could delete messages.
 fn end_of_frames(file: &File) -> io::Result<Option<u64>> {
     let size = file.metadata()?.len();
     let first_frame_at = START_FRAME.len() as u64;

@@ -42,7 +42,7 @@ pub fn read_number(input: &mut impl Read) -> io::Result<u32> {
     Ok(u32::from_be_bytes(bytes))
 }
 
-/// The length and the number of the whole data frames at the beginning of `bytes`.
+/// Finds the complete data frames at the beginning of `bytes`. Returns their total length and their number.
 pub fn whole_frames(bytes: &[u8]) -> (usize, u64) {
     let mut length = 0;
     let mut count = 0;

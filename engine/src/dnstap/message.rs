@@ -9,7 +9,8 @@
 
 use crate::client::Transport;
 
-/// The wire types: a number with seven bits in each byte, bytes after their length, and a number of four bytes.
+/// The wire types. `VARINT` is a number with seven bits in each byte, `BYTES` is a length followed by that
+/// many bytes, and `FIXED32` is a number of four bytes.
 const VARINT: u8 = 0;
 const BYTES: u8 = 2;
 const FIXED32: u8 = 5;
@@ -58,8 +59,8 @@ impl TextField {
         Self::new(IDENTITY, server)
     }
 
-    /// The field `extra` with a line. Of a combination such as `telecom+cn_region_xinan` it has the first line, as the
-    /// query log does.
+    /// The field `extra`, with the code of the client's line. For a combination of lines such as
+    /// `telecom+cn_region_xinan`, the field has only the first line, as in the query log.
     pub fn line(code: &str) -> Self {
         Self::new(EXTRA, code.split_once('+').map_or(code, |(first, _)| first))
     }
@@ -147,7 +148,8 @@ struct Head<'r> {
 }
 
 impl Head<'_> {
-    /// Appends the first `length` bytes. The others are copied too, because that is faster, and overwritten later.
+    /// Appends the first `length` bytes of `bytes`. Copying the whole array is faster, so the remaining bytes
+    /// are copied too. Later writes overwrite them.
     #[inline(always)]
     fn push_first<const N: usize>(&mut self, bytes: [u8; N], length: usize) {
         self.room[self.length..][..N].copy_from_slice(&bytes);
@@ -170,14 +172,15 @@ impl Head<'_> {
     /// Appends a tag and a number below 2^21 in three bytes.
     #[inline(always)]
     fn push_number(&mut self, tag: u8, number: usize) {
-        // Adding the upper bits to a number shifts them by one, which makes room for the bit "another byte follows".
+        // Adding a number's upper bits to the number doubles them, which shifts them left by one. That leaves
+        // a gap for the bit that means "another byte follows".
         let number = number as u32;
         let with_one_gap = number + (number & !0x7F);
         let with_two_gaps = with_one_gap + (with_one_gap & !0x7FFF);
         self.push(((with_two_gaps << 8) + 0x80_8000 + u32::from(tag)).to_le_bytes());
     }
 
-    /// Appends all that follows the text fields, up to the length of the response.
+    /// Appends everything between the text fields and the bytes of the response.
     #[inline(always)]
     fn push_message<const N: usize>(&mut self, client: Source<N>, time: &Time, response_length: usize) {
         /// The length of the fields of `Message`, without the bytes of the address and of the response.

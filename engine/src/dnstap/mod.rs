@@ -6,9 +6,10 @@
 //! Python         ─► tap ─► ring ─┘
 //! ```
 //!
-//! A serving thread never waits: if its ring is full, the message is counted as lost. The rings hold finished frames,
-//! because filling in the fixed layout of `message` costs no more than a record for the writer would. So the writer
-//! passes the memory of a ring directly to the kernel.
+//! A serving thread never waits: if its ring is full, the message is counted as lost. The serving threads
+//! encode the frames themselves. With the fixed layout of `message`, that costs no more than passing the raw
+//! values to the writer. So the rings hold finished frames, and the writer passes their memory directly to
+//! the kernel.
 
 mod file;
 mod frames;

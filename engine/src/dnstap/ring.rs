@@ -26,8 +26,8 @@ struct Ring {
     refused: AtomicU64,
 }
 
-// SAFETY: the producer accesses only free bytes, and the consumer only entries. Bytes change sides by a store with
-// `Release` to `write` or `read`, which the other side loads with `Acquire`.
+// SAFETY: the producer accesses only free bytes, and the consumer only entries. One side hands bytes
+// to the other by storing `write` or `read` with `Release`. The other side loads that offset with `Acquire`.
 unsafe impl Sync for Ring {}
 
 impl Ring {

@@ -12,9 +12,10 @@ use crate::dnstap::frames::{
 };
 use crate::serve::syscalls::is_readable;
 
-/// A receiver that takes nothing, or does not respond, for this long is given up, and connected again.
+/// If the receiver takes no data or does not respond for this long, the connection is closed and reopened.
 const RECEIVER_TIMEOUT: Duration = Duration::from_secs(5);
-/// A write returns after this time or this many bytes, so that the counts and the rings follow a slow receiver.
+/// A write returns after this time, or after `MAX_WRITE_LENGTH` bytes. So the counts are updated and space in
+/// the rings is freed regularly, even if the receiver is slow.
 const WRITE_TIMEOUT: Duration = Duration::from_millis(100);
 const MAX_WRITE_LENGTH: usize = 256 << 10;
 
@@ -56,7 +57,7 @@ impl Connection {
 
     /// Fails if the receiver has closed the connection. TCP would accept one more write, and lose it.
     pub fn check(&self) -> io::Result<()> {
-        // A receiver sends nothing while the stream lasts, so only its end can be read.
+        // A receiver sends nothing during the stream, so a readable socket means that the stream has ended.
         if is_readable(self.0.as_raw_fd())? {
             return Err(ErrorKind::UnexpectedEof.into());
         }

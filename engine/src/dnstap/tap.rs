@@ -13,7 +13,7 @@ pub struct Tap {
     ring: Producer,
     identity: TextField,
     time: Time,
-    /// The line of the query on the slow path, once a steered name has answered it.
+    /// The client's line for the current query on the slow path; `None` until a steered name answers.
     line: Option<TextField>,
 }
 
@@ -34,7 +34,8 @@ impl Tap {
         self.time.set(seconds, nanoseconds);
     }
 
-    /// Logs a response with its line. An empty response is one that is not sent, and is not logged.
+    /// Logs a response with the client's line. An empty `response` means that nothing is sent, so nothing is
+    /// logged.
     #[inline(never)]
     pub fn log(&mut self, response: &[u8], line: &TextField, client: Client) {
         let Client { port, transport, .. } = client;
@@ -60,7 +61,7 @@ impl Tap {
         }
     }
 
-    /// Begins a query on the slow path, which has no line yet.
+    /// Begins a query on the slow path. The client's line is not known yet.
     pub fn begin_query(&mut self) {
         self.line = None;
     }

@@ -1,6 +1,7 @@
-//! The thread that moves frames from the rings to the destination, and opens that again after a failure.
+//! The thread that moves frames from the rings to the destination. After a failure, it opens the destination
+//! again.
 //!
-//! It looks at the rings at intervals, because waking it would cost the serving threads a system call.
+//! The thread polls the rings at intervals, because waking it would cost the serving threads a system call.
 
 use std::io::{self, ErrorKind};
 use std::path::Path;
@@ -13,7 +14,8 @@ use crate::dnstap::ring::Consumer;
 use crate::dnstap::socket::Connection;
 use crate::dnstap::{file, locked, Destination, Dnstap, RING_SIZE};
 
-/// The pause after a round in which the rings were nearly empty. A ring lasts longer at a million queries a second.
+/// The pause after a round in which the rings were nearly empty. Even at a million queries a second, a ring
+/// takes longer than this to fill.
 const QUIET_INTERVAL: Duration = Duration::from_millis(100);
 /// The pause after a round with more than `BUSY_LENGTH` bytes.
 const BUSY_INTERVAL: Duration = Duration::from_millis(5);
@@ -91,7 +93,8 @@ fn write_stream(dnstap: &Dnstap, rings: &mut Vec<Consumer>) -> io::Result<()> {
 
 /// Writes one lap of each ring. Returns the length of the frames that were written or still wait.
 ///
-/// The waiting ones count because the end of a lap can be short at any rate. A long pause after it would fill the ring.
+/// Waiting frames are included because the rest of a lap can be short even at a high query rate. Such a
+/// round must count as busy, or the ring would fill up during the long pause after it.
 fn write_round(rings: &mut [Consumer], output: &mut Output<'_>, dnstap: &Dnstap) -> io::Result<usize> {
     let mut round_length = 0;
     for ring in rings {

@@ -1,5 +1,5 @@
-//! Response rate limiting. It keeps an attacker from flooding a victim with our responses, by sending queries with the
-//! victim's address as their source.
+//! Response rate limiting. Without it, an attacker could flood a victim with our responses by sending queries
+//! with the victim's address as their source.
 //!
 //! Each response takes a token from two buckets of the client's network: one for identical responses, as in
 //! BIND, NSD and Knot DNS, and one for all responses.

@@ -4,7 +4,7 @@
 //! its cost, to at most one second ahead. A bucket that has not been used for a second is full again, just
 //! like a new one, so buckets need not be removed.
 
-/// The table is organized like a CPU cache: a hash selects a set, and its bucket can be any of the four in that set.
+/// The table is organized like a CPU cache: a hash selects a set, and may use any of the set's four buckets.
 /// There are 65,536 buckets in all, which take one MiB for each thread that limits responses.
 pub const SET_COUNT: usize = 1 << 14;
 const BUCKETS_PER_SET: usize = 4;

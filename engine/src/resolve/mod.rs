@@ -40,8 +40,8 @@ pub struct Resolution {
     pub scope: u8,
     /// Some of the records are steered.
     pub steered: bool,
-    /// The offset in the message of the name that rate limits count the response under. Names with the same answer
-    /// count as one, so that a flood of invented names is limited too:
+    /// For rate limits, the response is counted under the name at this offset in the message. Names with the
+    /// same answer count as one, so that a flood of invented names is limited too:
     ///
     /// - names that match a wildcard count as the name above the wildcard
     /// - names below a delegation or a DNAME count as the owner of that record
@@ -213,7 +213,8 @@ impl<'w> Walk<'w, '_> {
         self.deny(step);
     }
 
-    /// Makes rate limits count the query under the ancestor with this length. Does nothing for the target of a CNAME.
+    /// Sets the name under which the query is counted for rate limits: the ancestor with this length. Does
+    /// nothing for the target of a CNAME.
     fn count_as(&mut self, step: &Step<'w, '_>, ancestor_length: usize) {
         if step.is_question() {
             self.resolution.counts_as = step.offset_of(ancestor_length) as u16;

@@ -147,7 +147,7 @@ fn answer_on_fast_path(
     responder: &Responder<'_>,
     worker: &mut Worker,
 ) -> bool {
-    // A query for the query log takes the slow path, because the fast path overwrites the query.
+    // A query that will be logged takes the slow path, because the fast path overwrites the query.
     if worker.sampler.logs_next_query() {
         return false;
     }

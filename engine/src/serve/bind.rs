@@ -148,7 +148,8 @@ fn bind_tcp(address: SocketAddr) -> io::Result<OwnedFd> {
 
 fn bind_udp(address: SocketAddr, threads: usize) -> io::Result<Vec<OwnedFd>> {
     // Several processes can share a port if all of them set SO_REUSEPORT, so the sockets below would not notice another
-    // server. A trial socket without that option does: it cannot be bound if any other socket has the port.
+    // server. A trial socket without that option notices it: the trial socket cannot be bound if any other
+    // socket has the port.
     drop(bound(address, libc::SOCK_DGRAM, &[])?);
     let shared_socket = || {
         let socket = bound(address, libc::SOCK_DGRAM, &[libc::SO_REUSEPORT])?;

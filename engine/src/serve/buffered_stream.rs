@@ -2,7 +2,7 @@
 
 use std::io::{self, ErrorKind, Read, Write};
 
-/// The size in bytes of unsent responses above which no further queries are answered.
+/// While this many bytes of responses are unsent, no further queries are answered.
 pub const MAX_OUTPUT_BYTES: usize = 16 * 1024;
 /// How many bytes are received at once, at most.
 pub const READ_SIZE: usize = 4096;

@@ -157,8 +157,8 @@ impl<S: Read + Write> Connection<S> {
         }
     }
 
-    /// Whether more bytes may be received. They may not while a whole query waits for its answer: otherwise a client
-    /// that does not read its responses could exhaust the memory.
+    /// Whether more bytes may be received. Nothing is received while a whole query waits for its answer.
+    /// Otherwise a client that does not read its responses could exhaust the memory.
     fn may_read(&self) -> bool {
         !self.closing
             && !self.next_is_for_python

@@ -111,8 +111,9 @@ impl ConnectionSlots {
         }
     }
 
-    /// Moves the connection in `slot` to another network, without restarting its timeout. If that network has reached
-    /// its limit, returns the slot of another of its connections, which the caller must close.
+    /// Moves the connection in `slot` to another network, without restarting its timeout. If the new
+    /// network has reached its limit, returns the slot of another connection from that network. The caller
+    /// must close that other connection.
     pub fn move_to(&mut self, slot: usize, network: Network, per_network: usize) -> Option<usize> {
         let occupant = self.take(slot)?;
         let displaced = self.first_to_close_in(network, per_network);
@@ -140,7 +141,8 @@ impl ConnectionSlots {
         }
     }
 
-    /// The slot of the next connection to close: one that has timed out, or any if there are more than `max_total`.
+    /// The slot of the next connection to close: a connection that has timed out. If none has timed out but
+    /// there are more than `max_total` connections, `first_to_close` chooses the connection.
     pub fn overdue(&self, now: Duration, timeouts: Timeouts, max_total: usize) -> Option<usize> {
         for stage in STAGES {
             let Some(oldest) = self.oldest_in(stage) else {

@@ -59,8 +59,8 @@ pub struct InterfaceState {
 }
 
 impl Interface {
-    /// Attaches the filter and opens the queues. If any step fails, the earlier ones are undone. `native` and
-    /// `zero_copy` permit these modes, which are used if the driver supports them.
+    /// Attaches the filter and opens the queues. If any step fails, the earlier ones are undone. If `native`
+    /// or `zero_copy` is true, that mode is used, provided that the driver supports it.
     pub fn attach(name: String, index: u32, queues: u32, native: bool, zero_copy: bool) -> io::Result<Self> {
         let filter = Filter::attach(index, queues, native)?;
         let mut rings = Vec::new();
@@ -101,7 +101,8 @@ impl Interface {
         }
     }
 
-    /// The error with which the driver refused native mode; `None` if it accepted, or if this process did not try.
+    /// The error with which the driver refused native mode. `None` if the driver accepted native mode, or if
+    /// this process did not try that mode.
     pub fn native_error(&self) -> Option<&io::Error> {
         self.filter.native_error.as_ref()
     }

@@ -32,8 +32,8 @@ use crate::worker::Worker;
 
 /// The maximum number of batches that a thread still receives and answers after it was asked to stop.
 ///
-/// These rounds take more queries than a receive buffer holds, so queries that arrived before the stop are
-/// answered. The limit keeps a flood from delaying the stop for ever.
+/// Together, these batches hold more queries than a receive buffer, so queries that arrived before the stop
+/// are answered. The limit keeps a flood from delaying the stop for ever.
 pub const MAX_DRAIN_ROUNDS: usize = 512;
 
 /// What a serving thread needs.
@@ -113,7 +113,8 @@ pub struct Service {
 
 impl Service {
     /// Binds UDP and TCP at each address, with one UDP socket per thread. If one address fails, none stays
-    /// bound. Returns the addresses with the assigned ports. With `is_proxied` they are proxy addresses.
+    /// bound. With `is_proxied`, the addresses become proxy addresses. Returns the addresses with the
+    /// assigned ports.
     pub fn bind(
         &mut self,
         listen: &[SocketAddr],

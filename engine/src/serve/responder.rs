@@ -2,8 +2,9 @@
 //!
 //! A transport receives a message, calls `Responder::answer`, and does what the returned `Disposition` says.
 //!
-//! For datagrams there is a shortcut: the fast path writes the response to a simple query that is not for the query
-//! log. Such a response skips `Responder::answer`, and goes directly to `Responder::limit_and_count` and to dnstap.
+//! For datagrams there is a shortcut: the fast path answers simple queries, except those that are sampled for
+//! the query log. Its responses skip `Responder::answer`, and go directly to `Responder::limit_and_count` and
+//! to dnstap.
 
 use std::net::IpAddr;
 use std::time::Instant;
@@ -73,8 +74,8 @@ impl<'a> Responder<'a> {
         }
     }
 
-    /// A responder for a datagram that a proxy forwards over TCP. Rate limits truncate its response instead of dropping
-    /// it, because the proxy would wait for the response, and then send the query again.
+    /// A responder for a datagram that a proxy forwards over TCP. Rate limits truncate the response instead
+    /// of dropping it. If it were dropped, the proxy would wait for it, and then send the query again.
     #[inline(never)]
     pub fn for_forwarded_datagram(
         context: &'a ServeContext,
@@ -137,7 +138,7 @@ impl<'a> Responder<'a> {
         } else if outcome.signed {
             Disposition::PythonSigns
         } else {
-            // Python passes the responses that it sends to dnstap itself.
+            // Only responses that the engine sends are logged here. Python logs its own responses to dnstap.
             if let Some(tap) = &mut worker.tap {
                 tap.end_query(client, response);
             }

@@ -203,7 +203,8 @@ impl<'d> Server<'d> {
         admitted.slot
     }
 
-    /// Counts a connection from a proxy for the network of its client. If necessary, another connection is closed.
+    /// Makes a proxied connection count towards the limit of its client's network, instead of the proxy's. If
+    /// necessary, another connection is closed.
     fn assign_to_client(&mut self, slot: usize, client: IpAddr) {
         let per_network = connections_per_network(self.context.published.current().limits(), client);
         if let Some(displaced) = self.slots.move_to(slot, Network::of(client), per_network) {

@@ -16,8 +16,8 @@ use crate::serve::{ServeContext, MAX_DRAIN_ROUNDS};
 /// The number of datagrams per system call.
 const BATCH_SIZE: usize = 256;
 const DELAY_AFTER_ERROR: Duration = Duration::from_millis(1);
-/// After a batch, the thread waits this long for the next query in the receiving system call, which saves a call of
-/// `poll`. The waker cannot interrupt that wait, so it has to be short.
+/// After a batch, the receiving system call blocks for up to this long until the next query arrives. That
+/// saves a call of `poll`. The waker cannot interrupt this wait, so the timeout has to be short.
 const RECEIVE_TIMEOUT: Duration = Duration::from_millis(10);
 
 /// Answers queries that arrive at `socket`. When stopped, answers the queries that still wait in the socket.

@@ -146,7 +146,7 @@ struct Slot {
     datagram: Datagram,
 }
 
-/// The IP address and port of the client, and the local ones that it sent its query to.
+/// The IP address and port of the client, and the local address and port that the query was sent to.
 struct Endpoints {
     client: (IpAddr, u16),
     local: (IpAddr, u16),
@@ -192,7 +192,7 @@ impl Batch {
         received_count > 0
     }
 
-    /// Returns all frames to the rings: a frame is sent with its response, or else freed.
+    /// Gives all frames back to the rings: each frame is either sent with its response, or freed.
     fn send(&mut self, rings: &mut Rings, mtu: usize, worker: &mut Worker) {
         for (frame, slot) in self.frames.drain(..).zip(&self.slots) {
             let envelope = slot.envelope;

@@ -10,7 +10,8 @@ pub enum Draw {
     All,
     /// The whole list, rotated by one for each query: the last item moves to the front.
     Rotate,
-    /// One item at random, by weight. The list has the running sums of the weights: 1, 4, 6 for the weights 1, 3, 2.
+    /// One item at random, by weight. The field has the running sums of the weights: for the weights 1, 3, 2
+    /// it is 1, 4, 6.
     Weight(Box<[u64]>),
     /// One item by weight, always the same for a client network.
     Sticky(Box<Rendezvous<usize>>),

@@ -42,7 +42,7 @@ impl NameHash {
                 None => last_word(mem::take(&mut rest)),
             };
             // Subtracting 1 from each byte turns a zero byte into 0xFF, which sets its highest bit. So the
-            // lowest set bit of `zeros` marks the first zero byte. Higher bits may be set by mistake.
+            // lowest set bit of `zeros` marks the first zero byte. Higher set bits may be false positives.
             let zeros = word.wrapping_sub(LOWEST_BITS) & !word & HIGHEST_BITS;
             if zeros == 0 {
                 hasher.write_u64(word | LOWER_CASE);

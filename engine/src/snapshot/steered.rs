@@ -117,8 +117,8 @@ impl Steered {
         self.answers.has_alias()
     }
 
-    /// The scope of the matched answer for the client with this address: at least its network, if the answers of the
-    /// name are valid for one client network only.
+    /// The scope of the matched answer for the client with this address. If the answers of the name are valid
+    /// for one client network only, the scope is at least the prefix length of that network.
     #[inline(always)]
     pub fn scope(&self, matched: Match, address: Ip) -> u8 {
         if self.answers.is_by_network() {
@@ -152,14 +152,16 @@ impl Steered {
         self.first_counter.saturating_add(u32::from(matched.line))
     }
 
-    /// Selects the records of the matched answer for the client with this address. `rotation` is the number of earlier queries.
+    /// Selects the records of the matched answer for the client with this address. `rotation` is the number
+    /// of earlier queries.
     pub fn select(&self, matched: Match, address: Ip, rotation: u64) -> Selected<'_> {
         self.answers
             .select(matched.answer, address, rotation, self.max_records())
     }
 
     /// The records of the matched answer for the client with this address, before rotation. Returns `None` if they
-    /// cannot simply be copied. The steered type must not be CNAME, of which a response has only one.
+    /// cannot simply be copied. The steered type must not be CNAME, because this function does not limit the
+    /// records to the one CNAME that a name may have.
     #[inline(always)]
     pub fn precomputed(&self, matched: Match, address: Ip) -> Option<PrecomputedRecords<'_>> {
         self.answers.records(matched.answer, address, MAX_STEERED_RECORDS)

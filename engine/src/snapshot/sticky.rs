@@ -1,10 +1,10 @@
 //! Sticky answers: draws one member of a list by the client's network, with weighted rendezvous hashing.
 //!
-//! The members run a race for each network. A hash of the member's key and the network gives the member a time, which
-//! is exponentially distributed, and is divided by the member's weight. The shortest time wins.
+//! The members run a race for each network. A hash of the member's key and the network gives the member an
+//! exponentially distributed time. This time is divided by the member's weight. The shortest time wins.
 //!
-//! So a member wins for a share of all networks that is proportional to its weight. Its time does not depend on the
-//! other members: if one of them is removed, only the networks for which that one had won get another member.
+//! So a member wins for a share of all networks that is proportional to its weight. Its time does not depend
+//! on the other members. So when a member is removed, only the networks that it had won get another member.
 //!
 //! Only integers are used, so all machines agree. `trunkline/steering/sticky.py` computes the same for explanations.
 //! Any change of a constant moves clients, and makes nodes disagree during an upgrade.
@@ -15,13 +15,14 @@ use crate::rng::mix;
 const V4_PREFIX_LENGTH: u8 = 24;
 const V6_PREFIX_LENGTH: u8 = 48;
 
-/// The time is a straight line within each of this many segments of the hash's range.
+/// The range of hashes is divided into this many segments. Within a segment, the time is linear in the hash.
 const SEGMENTS: usize = 256;
 /// The number of bits after the binary point in logarithms, and in the position within a segment.
 const FRACTION_BITS: u32 = 16;
-/// The time at the end of the last segment, where the logarithm is infinite. It keeps the mean of that segment.
+/// The time at the end of the last segment, where the logarithm is infinite. With this value, the straight
+/// line has about the same mean as the logarithm in that segment.
 const LONGEST_TIME: u32 = 11 << FRACTION_BITS;
-/// In no segment does the time increase by less for each step of the hash.
+/// In every segment, the time increases by at least this much when the hash increases by one.
 const MIN_SLOPE: u64 = 360;
 /// The largest power of two by which a time can be multiplied within 64 bits.
 const SCALE_OF_WEIGHT_1: u32 = 1 << 28;
@@ -64,7 +65,7 @@ impl ClientNetwork {
     }
 }
 
-/// The members of a list that is drawn from by network.
+/// The members of a sticky list, from which each client network draws one.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Rendezvous<M> {
     first: Contender<M>,
@@ -105,7 +106,8 @@ impl Rendezvous<usize> {
             })
         });
         let mut contenders: Vec<_> = contenders.collect();
-        // Of equal times the first wins, and that must not depend on the order of the list.
+        // If times are equal, the earlier contender wins. Sorting by key makes the winner independent of the
+        // order of the list.
         contenders.sort_unstable_by_key(|contender| contender.key);
         let (&first, others) = contenders.split_first()?;
         Some(Self {

@@ -119,7 +119,7 @@ pub enum Effect {
     Other,
 }
 
-/// Caches the `Effect` of the zones on one steered name, so that it is rarely looked up. The number is:
+/// Caches the `Effect` of the zones on one steered name, so that it is rarely looked up. It stores:
 ///
 /// - for `Effect::None`, the version of the zones at the time of the lookup
 /// - for `Effect::Signed`, that version with the bit `SIGNED`

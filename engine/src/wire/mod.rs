@@ -38,8 +38,8 @@ pub mod kind {
     pub const AXFR: u16 = 252;
     pub const ANY: u16 = 255;
 
-    /// Whether records of this type can exist beside a CNAME, which therefore does not answer queries for them (RFC
-    /// 4035 section 2.5).
+    /// Whether records of this type can exist beside a CNAME (RFC 4035 section 2.5). A query for such a type
+    /// is not answered with the CNAME.
     pub fn coexists_with_cname(kind: u16) -> bool {
         matches!(kind, KEY | RRSIG | NSEC)
     }

@@ -70,8 +70,8 @@ impl<'a> PrecomputedRecords<'a> {
         if !self.rotates || self.total == 1 {
             return self;
         }
-        // A division takes as long as twenty other instructions. This is the only one: `rdatas` wraps around
-        // by subtracting.
+        // A division takes as long as twenty other instructions. So this is the only division: `rdatas` wraps
+        // around by subtracting.
         let first = match rotation as usize % self.total {
             0 => 0,
             shift => self.total - shift,

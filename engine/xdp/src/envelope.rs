@@ -148,8 +148,8 @@ impl Envelope {
     /// Writes the message, and all fields of IP and UDP except addresses and ports. The frame must have room
     /// for the message. Returns the new length of the frame.
     ///
-    /// Routers may fragment an IPv4 packet, as they may those from the engine's sockets. `id` is the packet's
-    /// identification field, by which the receiver joins the fragments.
+    /// Routers may fragment the packet if it is IPv4, just like packets from the engine's sockets. `id` is
+    /// the packet's identification field, by which the receiver joins the fragments.
     #[inline(always)]
     pub fn seal(self, frame: &mut [u8], message: &[u8], id: u16) -> usize {
         let length = (UDP_HEADER + message.len()) as u16;

@@ -48,14 +48,15 @@ impl Destination {
 }
 
 /// The XDP program on an interface. It stays attached as long as any process has its descriptors. The kernel detaches
-/// it when the last of them closes the descriptors or ends, even by SIGKILL.
+/// it when the last such process closes the descriptors or ends, even by SIGKILL.
 pub struct Filter {
     link: OwnedFd,
     destinations: Map<{ key::LENGTH }>,
     sockets: Map<4>,
     /// The filter runs in the driver. Otherwise it runs in generic mode, after the kernel has allocated a buffer.
     pub is_native: bool,
-    /// The error with which the driver refused native mode; `None` if it accepted, or if this process did not try.
+    /// The error with which the driver refused native mode. `None` if the driver accepted native mode, or if
+    /// this process did not try that mode.
     pub native_error: Option<io::Error>,
 }
 

@@ -13,7 +13,8 @@
 //! `kernel` has the system calls and the shared memory, and all unsafe code.
 //!
 //! Only attaching a filter and opening a queue need privileges. Afterwards, a filter or a queue is just a few file
-//! descriptors. So a process without privileges can inherit it, and it disappears with the last process that has them.
+//! descriptors. So a process without privileges can inherit a filter or a queue. Each exists until the last
+//! process that has its descriptors ends.
 
 mod envelope;
 mod filter;

@@ -3,7 +3,7 @@
 //! The filter takes a frame if all of this is true, and leaves all other frames to the kernel:
 //!
 //! - It is UDP over IPv4 without options or IPv6 without extension headers, not a fragment, with at most one VLAN tag.
-//! - Its hardware address, VLAN, IP address and port are one of the destinations.
+//! - Its hardware address, VLAN, IP address and port match one of the destinations.
 //! - A response can be sent to its source address, and the kernel would accept that address from a network.
 //! - It has a DNS header with the opcode QUERY. So NOTIFY and UPDATE remain subject to the firewall.
 //! - It fits into a frame of a queue, and some process reads the queue at which it arrived.
@@ -253,7 +253,7 @@ impl Code {
         self.passes.push(jump);
     }
 
-    /// Leaves the frame to the kernel if `length` meets the condition, with the frame's length as the right operand.
+    /// Leaves the frame to the kernel if `length`, compared with the frame's length, meets the condition.
     /// For example, `ABOVE` leaves frames that are shorter than `length`.
     fn pass_by_length(&mut self, condition: u8, length: usize) {
         self.add(MOVE | REGISTER, VALUE, FRAME, 0, 0);

@@ -22,8 +22,8 @@ pub(super) type Control = [u64; 8];
 /// Received datagrams and their responses.
 ///
 /// The same headers are used for receiving and sending, because a response is in the buffer of its query and
-/// goes to its sender. The pointers in the headers never change, so the cost of a call depends on the number
-/// of datagrams received, not on the capacity of the batch.
+/// goes to the query's sender. The pointers in the headers never change, so the cost of a call depends on the
+/// number of datagrams received, not on the capacity of the batch.
 pub struct Batch {
     socket: Arc<OwnedFd>,
     slots: Box<[UnsafeCell<Slot>]>,
@@ -209,7 +209,7 @@ impl Sender for Source<'_> {
 
     #[inline(always)]
     fn ipv4_octets(&self) -> Option<[u8; 4]> {
-        // An IPv4 socket address has its IP address where one for IPv6 has the flow information.
+        // The IP address in an IPv4 socket address has the same offset as `sin6_flowinfo` in an IPv6 one.
         let is_ipv4 = c_int::from(self.sender.sin6_family) == libc::AF_INET;
         is_ipv4.then_some(self.sender.sin6_flowinfo.to_ne_bytes())
     }
@@ -228,7 +228,8 @@ impl Sender for Source<'_> {
 /// Prepares the control message for sending. The destination address of the query becomes the source address of the
 /// response.
 ///
-/// The interface is removed, so that the routing table chooses it, except for link-local addresses.
+/// The index of the interface is cleared, so that the routing table chooses the interface. For a link-local
+/// address, the index is kept.
 ///
 /// Returns the length of the control message.
 pub(super) fn clear_interface(control: &mut Control, length: usize) -> usize {

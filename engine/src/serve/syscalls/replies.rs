@@ -1,4 +1,4 @@
-//! Sends the response to a single datagram after its batch has been reused. Python's responses are sent this way.
+//! Responds to a single datagram after its batch has been reused. Python's responses are sent this way.
 
 use std::io;
 use std::mem::zeroed;

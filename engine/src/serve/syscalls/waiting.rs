@@ -49,7 +49,7 @@ impl Epoll {
         }
     }
 
-    /// Adds a descriptor until it is closed or removed.
+    /// Adds a descriptor. It stays registered until it is closed or removed.
     pub fn add(&self, descriptor: RawFd, number: u64, interest: Interest) -> io::Result<()> {
         self.control(libc::EPOLL_CTL_ADD, descriptor, interest.event(number))
     }

@@ -18,9 +18,7 @@
 //!          12 requests      kinds:u8                       the RequestKinds that Python answers
 //!          13 change zone   name n:u32 (name n:u16 (type:u16 ttl:u32 rdatas)*)*     names without records are removed
 //!          14 grouped plan  as 5, and group:u16*n          a scope ends where the group changes
-//! answer    (128 ttl:u32)? 129? list group*                                the lower TTL counts; 129 or a draw 4 in
-//!                                                                          any answer: the scope of all answers of
-//!                                                                          the name is at least /24 or /48
+//! answer    (128 ttl:u32)? 129? list group*                                see below for 128 and 129
 //! list      draw:u8 n:u16 weight:u32*n (draws 2, 4) key:u64*n (draw 4)     draw: 0 all, 1 rotate, 2 by weight,
 //!                                                                          4 by weight and client network; for an
 //!                                                                          answer with n = 0: 3 SERVFAIL, 5 NODATA
@@ -34,6 +32,10 @@
 //! ```
 //!
 //! `x*n` is `n` times `x`, `x*` is `x` as often as the preceding count says, and `x?` is optional.
+//!
+//! The byte 128 precedes an answer's own TTL. The answer gets the lower of this TTL and the name's TTL. If
+//! any answer of a name has the byte 129 or uses draw 4, all answers of that name have a scope of at least
+//! /24 or /48.
 //!
 //! Input is not trusted: a message with any error is refused as a whole.
 
@@ -73,7 +75,7 @@ mod step {
     pub const GROUPED_PLAN: u8 = 14;
 }
 
-/// The state that building snapshots keeps from one change to the next.
+/// The state for building snapshots, which is kept from one change to the next.
 #[derive(Default)]
 pub struct SnapshotBuilder {
     plans: Plans,
@@ -107,8 +109,8 @@ pub fn apply_whole(
     Ok(snapshot)
 }
 
-/// Applies the steps of `change` to `snapshot`. If the change describes a whole snapshot, `replaced` is the previous
-/// one, whose names pass on their counters.
+/// Applies the steps of `change` to `snapshot`. If the change describes a whole snapshot, `replaced` is the
+/// previous snapshot. Names that are steered in both snapshots take over their counters from `replaced`.
 fn apply_steps(
     mut snapshot: Snapshot,
     replaced: Option<&Snapshot>,

@@ -58,8 +58,8 @@ impl Reader<'_> {
 
 /// Returns `rdata` if it is valid for this type. Types whose fields the engine never reads accept any data.
 pub(super) fn checked_rdata(kind: u16, rdata: &[u8]) -> Result<&[u8], Unreadable> {
-    // Whether the data from this offset on is exactly one name. Numbers such as a priority precede it in some
-    // types.
+    // Whether the data from this offset on is exactly one name. In some types, numbers such as a priority
+    // precede the name.
     let is_name_from = |at: usize| rdata.get(at..).is_some_and(|name| Name::from_wire(name).is_ok());
     let is_valid = match kind {
         kind::A => rdata.len() == 4,

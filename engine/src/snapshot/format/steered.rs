@@ -33,8 +33,8 @@ mod form {
 
 /// The first byte of an answer that has its own TTL. No draw has this value.
 const OWN_TTL: u8 = 0x80;
-/// The byte before the list of an answer that is valid for one client network only. It applies to all answers
-/// of the name. No draw has this value.
+/// Marks an answer as valid for one client network only. The byte precedes the answer's list, and applies to
+/// all answers of the name. No draw has this value.
 const BY_NETWORK: u8 = 0x81;
 
 impl<'a> Reader<'a> {
@@ -81,9 +81,9 @@ impl<'a> Reader<'a> {
         rest.is_some()
     }
 
-    /// A shortcut for the most common form of answer, which adds it to `answers` without building an `Answer`. That
-    /// form is a single group whose records have the same length, and are all sent to every query. For any other
-    /// answer, or an invalid one, this returns `None` and consumes no input.
+    /// A shortcut that adds the next answer to `answers` without building an `Answer`. It handles the most
+    /// common case: a single group whose records have the same length, and are all sent to every query. For
+    /// any other answer, or an invalid one, it returns `None` and consumes no input.
     fn simple_answer(&mut self, kind: u16, ttl: u32, answers: &mut Builder) -> Option<()> {
         let (&head, rest) = self.rest.split_first_chunk()?;
         // The seven bytes are:

@@ -100,8 +100,9 @@ impl Builder {
         slot.unwrap_or_else(|| self.draw_slot())
     }
 
-    /// The slot for records that cannot simply be copied. It refers to the whole answer that is being added, also for
-    /// one member of a sticky list: the answer draws the same member again.
+    /// The slot for records that cannot simply be copied. The slot refers to the whole answer that is being
+    /// added, even if the records are only one member of a sticky list. That works because a query that draws
+    /// from the whole answer gets the same member again.
     fn draw_slot(&mut self) -> Slot {
         self.needs_draw = true;
         Slot::Draw(self.drawn.len() as u32)

@@ -215,8 +215,8 @@ impl Inline {
 }
 
 impl Heap {
-    /// Where the records of an answer are for the client with this address. There can be two sticky draws: one of a
-    /// pool, and one of an address in it.
+    /// Where the records of an answer are for the client with this address. There can be two sticky draws:
+    /// the first selects a pool, and the second selects an address in that pool.
     #[inline(always)]
     fn slot_for(&self, number: usize, address: Ip) -> &Slot {
         let mut slot = &self.slots[number];
