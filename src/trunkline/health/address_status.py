@@ -1,4 +1,4 @@
-"""The health tasks of an address, and the status that follows from the verdicts on them."""
+"""The health tasks of an address, and the status that follows from the verdicts on these tasks."""
 
 from __future__ import annotations
 
@@ -60,7 +60,7 @@ def _tasks_by_ip(address: Address, config: Config, resolutions: Resolutions) -> 
 
 
 def reference_of(task: Task, config: Config) -> MonitorReference | None:
-    """The entry in the monitors of an address that a task comes from; None if there is none."""
+    """The entry of `Address.monitors` from which a task was made; None if there is no such entry."""
     address = config.addresses.get(task.address)
     for ref in address.monitors if address else ():
         if ref.monitor == task.monitor and config.monitors[ref.monitor].port_for(ref.port) == task.port:
@@ -69,8 +69,10 @@ def reference_of(task: Task, config: Config) -> MonitorReference | None:
 
 
 def endpoint_of(task: Task, config: Config) -> str | None:
-    """The endpoint that a task checks: the one in its monitor reference, or else the address's. None if the task does
-    not exist."""
+    """The endpoint that a task checks, or None if the task does not exist.
+
+    It is the endpoint in the task's monitor reference, or else the endpoint of the address.
+    """
     ref = reference_of(task, config)
     if ref is None:
         return None
@@ -88,7 +90,7 @@ def checked_endpoints(address: Address, config: Config, resolutions: Resolutions
 def address_status(
     address: Address, config: Config, verdicts: Verdicts, resolutions: Resolutions = NOTHING_RESOLVED
 ) -> Status:
-    """The status of an address. If lines differ, it includes the status for each line."""
+    """The status of an address. If the status differs between lines, it includes the status for each line."""
     if address.flatten:
         by_ip = _tasks_by_ip(address, config, resolutions)
         status_by_ip = {ip: _checked_status(address, tasks, verdicts) for ip, tasks in by_ip.items()}
@@ -139,7 +141,7 @@ def _as_set_by_operator(address: Address, config: Config, checked: Status) -> St
 
 
 def _operator_status(address: Address, config: Config, health: Health, reason: Reason, *, is_failing: bool) -> Status:
-    """Being disabled takes precedence, then an override, then manual mode."""
+    """The status that the operator has set. Being disabled takes precedence, then an override, then manual mode."""
     if not address.enabled:
         return Status(health, False, DISABLED)
     failure = reason if is_failing or health is Health.EXCEPTIONAL else None
@@ -157,7 +159,7 @@ def _override_reason(override: Override, failure: Reason | None) -> Reason:
 
 
 def _health(address: Address, verdicts: Sequence[tuple[Task, Verdict]]) -> tuple[Health, Reason]:
-    """The health of an address by the verdicts on its tasks. With several tasks, reasons name their monitors."""
+    """The health of an address, from the verdicts on its tasks. With several tasks, the reason names the monitors."""
     failing = [(task, verdict) for task, verdict in verdicts if verdict.state is TaskState.ALERT]
     _, first_verdict = verdicts[0]
     if len(verdicts) == 1:

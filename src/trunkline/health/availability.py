@@ -1,7 +1,7 @@
 """Determines whether each address, pool and access domain is available, from the verdicts of the health checks.
 
 An address or a pool has a judgement, such as `any_ok` or `p50_ok`: how many of its monitors or addresses must be up.
-With `by_line` in the settings, it can be up for the clients on some lines and down for others.
+With `by_line` in the settings, an address or a pool can be up for the clients on some lines and down for others.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ NO_ENABLED_ADDRESS = Reason("no_enabled_address")
 ALL_ADDRESSES_AVAILABLE = Reason("all_addresses_available")
 
 MAX_NAMED_LINES = 5
-"""The maximum number of lines that the status of an access domain names."""
+"""The maximum number of lines that are listed in the status of an access domain."""
 
 
 HEALTHY_POOL = Status(Health.OK, True, ALL_ADDRESSES_AVAILABLE)
@@ -38,8 +38,10 @@ HEALTHY_POOL = Status(Health.OK, True, ALL_ADDRESSES_AVAILABLE)
 
 @dataclass(frozen=True)
 class Availability:
-    """The status of every address and every pool, by name. `resolutions` has the IP addresses of flattened hosts from
-    which these statuses were determined."""
+    """The status of every address and every pool, by name.
+
+    `resolutions` has the IP addresses that the flattened hosts had when these statuses were determined.
+    """
 
     addresses: Mapping[str, Status] = field(default_factory=dict)
     pools: Mapping[str, Status] = field(default_factory=dict)
@@ -72,7 +74,7 @@ class Availability:
 
     @cached_property
     def anywhere(self) -> Availability:
-        """The availability in which everything that is available for any line counts as available."""
+        """A view in which an address or a pool counts as available if it is available for at least one line."""
         return self._view(lambda status: status.anywhere)
 
     def _view(self, select: Callable[[Status], Status]) -> Availability:
@@ -86,7 +88,7 @@ class Availability:
     def with_new_documents(self, config: Config, verdicts: Verdicts, keys: Collection[Key]) -> Availability:
         """Updates or removes the addresses and pools among `keys` after a change of the configuration.
 
-        `keys` must contain all objects that changed, and all that refer to them.
+        `keys` must contain all objects that changed, and all objects that refer to a changed object.
         """
         names = names_by_kind(keys)
         address_names = names.get(Address.kind, {}).keys()
@@ -131,7 +133,7 @@ class _StatusView(Mapping[str, Status]):
 
 
 def pool_status(pool: Pool, config: Config, addresses: Mapping[str, Status]) -> Status:
-    """The status of a pool. If lines differ, it includes the status for each line."""
+    """The status of a pool. If the status differs between lines, it includes the status for each line."""
     if _is_healthy(pool, config, addresses):
         return HEALTHY_POOL
     record_type = TYPE_OF_POOL.get(pool.type, "CNAME")
@@ -174,7 +176,7 @@ def _some_lines_down(addresses: Mapping[str, Status]) -> Reason:
 
 
 def _pool_status(pool: Pool, config: Config, addresses: Mapping[str, Status]) -> Status:
-    """Disabled addresses do not count; a pool without enabled addresses is never available."""
+    """The status of a pool, in which disabled addresses do not count. Without enabled addresses, it is unavailable."""
     enabled = [ref.address for ref in pool.addresses if config.addresses[ref.address].enabled]
     up = {name for name in enabled if addresses[name].available}
     health, reason = _judge_pool(pool, enabled, up, addresses)
@@ -236,8 +238,10 @@ def stays_on_lines(domain: SteeringSettings) -> bool:
 
 
 def lines_without_pool(domain: SteeringSettings, config: Config, available_pools: Container[str]) -> list[str]:
-    """The lines whose clients get the fallback because the access domain `stays_on_lines`: they have pools, but no
-    pool is available on them, on the permitted wider lines or on `default`."""
+    """The lines whose clients get the fallback because `stays_on_lines` is true for the access domain.
+
+    Such a line has pools, but no pool is available on the line itself, on its permitted wider lines or on `default`.
+    """
     if not stays_on_lines(domain):
         return []
     refs = [ref for ref in domain.pools if ref.pool in config.pools and can_serve(config.pools[ref.pool], config)]
@@ -265,8 +269,11 @@ def missed_pools(domain: SteeringSettings, config: Config, available_pools: Coll
 
 
 class DomainStatuses(Mapping[str, Status]):
-    """The status of each access domain, by key. A status is determined when it is read, once for all access domains
-    that have the same settings. For the keys in `exceptions`, the status in that mapping is returned instead."""
+    """The status of each access domain, by key.
+
+    A status is determined when it is read, once for all access domains that have the same settings. For the keys in
+    `exceptions`, the status in that mapping is returned instead.
+    """
 
     def __init__(
         self, config: Config, pools: Mapping[str, Status], exceptions: Mapping[str, Status] | None = None

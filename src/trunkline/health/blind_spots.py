@@ -16,15 +16,15 @@ from trunkline.lines.catalogue import DEFAULT, Category, ancestors
 from trunkline.results.checks import TaskState
 
 MIN_UNREACHED = 2
-"""A location must fail to reach this many addresses to seem cut off. With only one address, the path to that address is
-as likely the cause."""
+"""A location seems cut off only if it fails to reach at least this many addresses. If it fails to reach a single
+address, the fault may just as well be on the path to that address."""
 
 
 @dataclass(frozen=True, slots=True)
 class Unchecked:
-    """A task that the location `place` should run but does not. No other location runs it for the clients on `line`.
+    """A task that a location should run but does not. No other location runs it for the clients on `line`.
 
-    `report` is the location's last report, if it has sent any.
+    `place` is the name of the location. `report` is the location's last report, if it has sent any.
     """
 
     task: Task
@@ -38,19 +38,19 @@ class BlindSpots:
     """Where failover has stopped working."""
 
     unchecked: list[Unchecked] = field(default_factory=list)
-    """The tasks that no location runs, for all clients or for one line. Only addresses in use count."""
+    """The tasks that no location runs, or that no location on a certain line runs. Only addresses in use count."""
     silent: set[str] = field(default_factory=set)
     """The locations whose reports have all expired."""
     skipped: set[tuple[str, str]] = field(default_factory=set)
     """Pairs of a location and a monitor: the location should run the monitor, but has no current report for it."""
     cut_off: dict[str, set[Task]] = field(default_factory=dict)
-    """The locations that reach no address. Each has the tasks that fail at this location but succeed at others."""
+    """For each location that reaches no address: the tasks that fail at this location but succeed at others."""
 
 
 def find_blind_spots(
     expected: Mapping[Task, ExpectedTask], reports: Mapping[Task, Mapping[str, Report]], config: Config, now: float
 ) -> BlindSpots:
-    """Looks at every task once. `now` is in seconds since the epoch."""
+    """Finds all blind spots in one pass over the tasks. `now` is in seconds since the epoch."""
     spots = BlindSpots()
     reported_monitors: set[tuple[str, str]] = set()
     reaching: set[str] = set()

@@ -12,11 +12,12 @@ from trunkline.lines.catalogue import DEFAULT, Category, ancestors, chain, find_
 T = TypeVar("T")
 
 ByLine = tuple[tuple[str, T], ...]
-"""Lines, each with its value. The value of a combination, such as `telecom+cn_region_xinan`, is for clients on both."""
+"""Pairs of a line and its value. The value of a combination, such as `telecom+cn_region_xinan`, applies to the clients
+that are on both lines."""
 
 
 def lines_of_location(name: str, config: Config) -> tuple[str, ...]:
-    """The lines that a location is on, without `default`: the configured ones, or else those of its address."""
+    """The configured lines of a location, or else the lines detected from its IP address. `default` is left out."""
     location = config.location_documents.get(name)
     if location and location.lines:
         return _without_default(chain(*location.lines))
@@ -48,9 +49,10 @@ def main_lines(lines: Sequence[str]) -> tuple[str, ...]:
 
 
 def for_client(values: ByLine[T], lines: Sequence[str], otherwise: T) -> T:
-    """The value for a client: the value of its first line that has one, or else `otherwise`.
+    """The value for a client on `lines`: the value of the first of these lines that is in `values`.
 
-    A combination of that line with another line of the client takes precedence. Every client is on `default`.
+    A combination of that line with another line of the client takes precedence. Every client is also on `default`. If
+    `values` has none of the client's lines, returns `otherwise`.
     """
     by_code = dict(values)
     code = next((line for line in (*lines, DEFAULT) if line in by_code), None)
@@ -115,8 +117,8 @@ def without_repeats(values: Mapping[str, T], key: Callable[[T], object]) -> ByLi
     """Leaves out each line whose value has the same `key` as the value of the next wider line. The remaining lines are
     in order of precedence, `default` last.
 
-    A line that repeats `default` is left out only if it is a region. If a carrier were left out, its clients would get
-    the value of their region instead.
+    A line that repeats the value of `default` is left out only if the line is a region. If a carrier were left out, its
+    clients would get the value of their region instead.
     """
 
     def is_repeat(line: str) -> bool:

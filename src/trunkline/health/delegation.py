@@ -1,7 +1,7 @@
 """Turns repeated checks of a zone's delegation into problems that begin and end.
 
-A fault counts only after several checks in a row have found it, and ends after as many have not. So a lost packet, or a
-change that has not reached all servers of the parent, causes no alarm.
+A fault counts only after several checks in a row have found it. It ends after the same number of checks in a row have
+not found it. So a lost packet, or a change that has not reached all servers of the parent, causes no alarm.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ CONFIRMATIONS = 3
 """The number of checks in a row after which a fault begins or ends."""
 
 MAX_INCOMPLETE_CHECKS = 6
-"""More incomplete checks in a row than this are a problem. By then, an hour has passed since the first."""
+"""A problem is reported after more than this many incomplete checks in a row, an hour after the first of them."""
 
 BROKEN = "delegation_broken"
 """The code for faults that keep resolvers from resolving the zone."""
@@ -35,7 +35,7 @@ UNCHECKED = "delegation_unchecked"
 """The code for a delegation that could not be checked for a long time."""
 
 DS_FAULTS = ("parent_with_ds", "parent_with_other_ds")
-"""The codes of the reasons for DS records that do not match the zone's keys."""
+"""The reason codes which say that the parent's DS records do not match the zone's keys."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -72,7 +72,7 @@ class Observation:
 
 
 class DelegationProblem(NamedTuple):
-    """All confirmed faults with one code. `keys` identify them, and `since` is when the oldest was confirmed."""
+    """All confirmed faults with the same code. `keys` has their keys, and `since` is when the oldest was confirmed."""
 
     reason: Reason
     keys: Sequence[str]
@@ -90,7 +90,7 @@ class DelegationState:
     faults: Mapping[str, tuple[Fault, float]] = field(default_factory=dict)
     """The confirmed faults by their keys, each with the time of its confirmation."""
     contradictions: Mapping[str, int] = field(default_factory=dict)
-    """By the key of a fault: how many checks in a row have disagreed with `faults` about it."""
+    """By the key of a fault: how many checks in a row have found an unconfirmed fault, or missed a confirmed one."""
     incomplete_checks: int = 0
     """How many checks in a row were incomplete."""
     incomplete_since: float = 0.0
@@ -98,8 +98,11 @@ class DelegationState:
     """Why the last check was incomplete."""
 
     def next_check(self, zone: str) -> float:
-        """When the zone is due again. Regular checks are at times that follow from its name, so all nodes check it at
-        the same time, and zones are spread over the interval."""
+        """When the next check of the zone is due.
+
+        The times of regular checks are derived from the zone's name. So all nodes check a zone at the same time, and
+        the checks of different zones are spread over the interval.
+        """
         if self.contradictions and self.obstacle is None:
             return self.checked + CONFIRMATION_INTERVAL
         into_interval = (self.checked - crc32(zone.encode())) % INTERVAL

@@ -11,8 +11,8 @@ Lines = tuple[str, ...]
 these lines that its client is on. An entry may be a combination of lines."""
 
 Counts = Mapping[tuple[str, Lines], Sequence[float]]
-"""The number of queries on each line, by the key of an access domain and its lines. A sum over several nodes has
-fractions."""
+"""The number of queries on each line. The key is a pair: the key of an access domain, and its `Lines`. In a sum over
+several nodes, the numbers can be fractional."""
 
 Rates = Mapping[tuple[str, Lines], Sequence[float]]
 """Like `Counts`, in queries per second."""
@@ -23,18 +23,21 @@ MIN_LEARNED_CAPACITY = 1e-6
 
 @dataclass(frozen=True, eq=False)
 class Demand:
-    """The figures from which spill-over computes its shares. All nodes use the same ones, so they answer alike."""
+    """The figures from which spill-over computes its shares. All nodes use the same figures, so they answer alike."""
 
     rates: Rates = field(default_factory=dict)
     capacities: Mapping[str, float] = field(default_factory=dict)
-    """For addresses whose servers state their utilisation: the queries per second at which it would be 100 %."""
+    """For each address whose server states its utilisation: the queries per second at a utilisation of 100 %."""
 
     def __bool__(self) -> bool:
         return bool(self.rates or self.capacities)
 
     @cached_property
     def lines_by_key(self) -> Mapping[str, Sequence[Lines]]:
-        """The lines under which each access domain has rates. It has several for a while after its lines changed."""
+        """The `Lines` under which each access domain has rates.
+
+        For a while after its lines have changed, an access domain has rates under both the old and the new `Lines`.
+        """
         lines_by_key: dict[str, list[Lines]] = {}
         for key, lines in self.rates:
             lines_by_key.setdefault(key, []).append(lines)
@@ -45,7 +48,10 @@ NO_DEMAND = Demand()
 
 
 def by_lines(counts: Counts) -> dict[Lines, dict[str, tuple[float, ...]]]:
-    """The numbers by lines and then by key. That is how they are sent and saved, because many names share lines."""
+    """Groups the counts by `Lines`, and then by the key of the access domain.
+
+    Counts are sent and saved in this grouping, because many access domains have the same lines.
+    """
     grouped: dict[Lines, dict[str, tuple[float, ...]]] = {}
     for (key, lines), numbers in counts.items():
         grouped.setdefault(lines, {})[key] = tuple(numbers)

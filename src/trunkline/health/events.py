@@ -1,4 +1,4 @@
-"""Determines which status changes cause alerts, who receives them, and what they say."""
+"""Determines which status changes cause alerts, who receives the alerts, and what the alerts say."""
 
 from __future__ import annotations
 
@@ -79,7 +79,7 @@ class StatusChange:
     status: StatusRecord
     before: StatusRecord | None = None
     is_stable: bool = False
-    """Whether the subject was flapping, and has stopped after this change."""
+    """Whether the subject was flapping, and has been stable since this change."""
     recovery: StatusChange | None = None
     """For a short failure that keeps recurring and is already over: the change that ended it."""
 
@@ -96,9 +96,9 @@ class Impact:
     """What a status change means for clients.
 
     without_server     how many access domains have no available pool after a failure, or had none before a recovery;
-                       with `all_down: as_if_up`, it is enough that one line has none
+                       with `all_down: as_if_up`, an access domain counts if one of its lines has no available pool
     effect             what clients get instead
-    loads              how many queries have moved, and which of the servers that get them are above their capacity
+    loads              how many queries have moved, and which servers that now get them are above their capacity
     unconfirmed_lines  the lines for which a failure has ended without a successful check
     """
 
@@ -113,7 +113,7 @@ class Users:
     """The access domains that use an address or a pool."""
 
     settings: Mapping[SharedSettings, int]
-    """The distinct settings of these access domains, each with the number of access domains that have them."""
+    """The distinct settings of these access domains, each with the number of access domains that share it."""
     first: Sequence[str]
     """The keys of the enabled access domains in sorted order, at most MAX_LISTED_NAMES of them."""
 
@@ -172,7 +172,7 @@ def _rank(kind: Subject, status: StatusRecord) -> _Rank:
 
 
 def _is_newly_down(before: StatusRecord, after: StatusRecord) -> bool:
-    """Whether the subject is down for a line for which it was up."""
+    """Whether there is a line on which the subject was up `before` and is down `after`."""
     for code, _ in (*before.lines, *after.lines):
         client_lines = chain(*lines_in(code))
         was_down = before.status.on(client_lines).health is Health.EXCEPTIONAL
@@ -201,8 +201,11 @@ def is_degraded(kind: Subject, status: StatusRecord) -> bool:
 
 
 def in_maintenance(kind: Subject, key: str, config: Config, availability: Availability) -> bool:
-    """Whether an address is silenced or drained without alerts, or a pool is unavailable only because of such
-    addresses."""
+    """Whether an address or a pool is in maintenance.
+
+    An address is in maintenance if it is silenced, or if it is drained without alerts. A pool is in maintenance if it
+    is unavailable only because of such addresses.
+    """
     if kind == "address":
         override = config.overrides.get(key)
         return key in config.silences or (override is not None and override.state == "drain" and not override.alert)
@@ -237,8 +240,8 @@ def recipients(event: Event, users: Users, config: Config) -> tuple[str, ...]:
 def node_recipients(event: Event, config: Config) -> tuple[str, ...]:
     """The names of the contact groups that are alerted of a node's own problems.
 
-    These are the groups in the settings, if `alert_events` has this event or all of DOMAIN_EVENTS, as it does by
-    default.
+    The groups in the global settings are alerted if `alert_events` contains this event, or if it contains all of
+    DOMAIN_EVENTS, which is the default. Otherwise no group is alerted.
     """
     chosen_events = set(config.settings.alert_events)
     is_subscribed = event in chosen_events or chosen_events.issuperset(DOMAIN_EVENTS)
@@ -250,7 +253,7 @@ def alert_message(
 ) -> AlertReasons:
     """The text of an alert. The most important sentences come first, because some channels truncate long messages.
 
-    `flapping` is the number of seconds for which no further alert is sent.
+    If the subject is flapping, `flapping` is the number of seconds for which no further alert is sent.
     """
     kind, key = change.subject
     title = _flapping_title(change) if flapping else _title(change, impact)
@@ -272,7 +275,7 @@ def alert_message(
 
 
 def _flapping_title(change: StatusChange) -> Reason:
-    """The title names the lines for which the subject has just gone down. It names no line if all are affected."""
+    """The title for a flapping subject, with the lines for which it has just gone down, unless all are affected."""
     _, name = change.subject
     down = change.status.down_lines
     newly_down = [line for line in down if change.before and line not in change.before.down_lines]
@@ -370,7 +373,7 @@ _TITLES = {
 
 
 def pools_of(subject: SubjectKey, config: Config) -> tuple[str, ...]:
-    """The pools that hold an address, or the pool itself."""
+    """For an address, the pools that contain it. For a pool, only that pool."""
     kind, key = subject
     return tuple(config.pools_of_address.get(key, ())) if kind == "address" else (key,)
 

@@ -38,7 +38,7 @@ class ExpectedTask:
     request: object = None
     """What the check sends, and to which endpoint. Tasks with equal requests have the same results."""
     keeps_tie: bool = False
-    """Whether the verdict stays as it was if `failure_rate` is 50 and exactly half of the locations see a failure."""
+    """Whether a tie leaves the verdict unchanged. In a tie, `failure_rate` is 50 and half of the locations fail."""
     by_line: LineRules | None = None
     """How the locations on each line judge the task; None if all locations together decide for all clients."""
 
@@ -77,8 +77,8 @@ class HealthState:
     ) -> tuple[set[Task], set[str]]:
         """Sets the tasks that should be run. They replace the tasks in `in_place_of`, or all tasks if that is None.
 
-        Returns the removed tasks, and the addresses whose verdict changed because a task has other locations or another
-        failure rate.
+        Returns the removed tasks, and the addresses whose verdict changed because the locations or the failure rate of
+        a task changed.
         """
         replaced = self._expected.keys() if in_place_of is None else in_place_of
         former_tasks = {task: self._expected[task] for task in replaced}
@@ -102,10 +102,10 @@ class HealthState:
         return removed, {task.address for task in changed if self._judge(task, now)}
 
     def _of_dead_hosts(self, former: Collection[Task], expected: Iterable[Task]) -> dict[Task, Task]:
-        """Maps each task for a new IP address to a former task of the same address and monitor, whose results it takes
-        over. This is done only if all former tasks of that address and monitor are down.
+        """Maps the tasks for new IP addresses of dead hosts to the former tasks whose results they take over.
 
-        Otherwise a dead load balancer would be up again each time that its host resolves to other IP addresses.
+        If all former tasks with the same address and monitor are down, the new task takes over the results of one of
+        them. Without this, a dead load balancer would be up again each time its host resolves to new IP addresses.
         """
         new_tasks = [task for task in expected if task.ip and task not in self._expected]
         if not new_tasks:
@@ -127,12 +127,13 @@ class HealthState:
             self.reports[task] = {location: replace(report, task=task) for location, report in reports.items()}
 
     def expect_first_results(self) -> None:
-        """Makes every task that this location runs pending. Its current verdict counts until it has a new result."""
+        """Marks all tasks of this location as pending. The verdict on a task counts until the task has a new result."""
         self.pending = {task for task, rules in self._expected.items() if rules.runs_here}
 
     def add_reports(self, reports: Iterable[Report], now: float) -> set[str]:
-        """Adds reports at `now`, in seconds since the epoch. Returns the addresses whose status may have changed,
-        because they have a new verdict, or because a location has become unable or able to check them.
+        """Adds reports at `now`, in seconds since the epoch. Returns the addresses whose status may have changed.
+
+        These addresses have a new verdict, or a location has lost or regained the ability to check them.
 
         A report is ignored if its location does not run the task, or if a later check is already known. Old reports
         arrive because nodes pass on the reports of other locations, even after a node was suspended.
@@ -140,15 +141,18 @@ class HealthState:
         return {report.task.address for report in reports if self._add(report, now)}
 
     def follow_clock(self, step: float) -> None:
-        """Shifts the times in all reports after the clock was set by `step` seconds. Otherwise the report of a silent
-        location could count for days, and later reports would seem to be earlier."""
+        """Shifts the times in all reports after the clock has jumped by `step` seconds.
+
+        Otherwise the report of a silent location could count for days, and new reports would seem older than the
+        stored reports.
+        """
         for by_location in self.reports.values():
             for location, report in by_location.items():
                 checked = report.checked + step if report.checked else 0.0
                 by_location[location] = replace(report, expires=report.expires + step, checked=checked)
 
     def predict(self, expected: Mapping[Task, ExpectedTask], now: float) -> Mapping[Task, Verdict]:
-        """The verdicts on these tasks if they replaced the current ones; may be called from another thread."""
+        """The verdicts that would apply if `expected` replaced the current tasks. May be called from another thread."""
         verdicts = dict(self.verdicts)
         for task, rules in expected.items():
             if task in verdicts and rules != self._expected.get(task):
@@ -158,8 +162,11 @@ class HealthState:
         return verdicts | {task: verdicts[earlier] for task, earlier in taken_over.items() if earlier in verdicts}
 
     def unconfirmed(self, expected: Mapping[Task, ExpectedTask]) -> frozenset[Task]:
-        """The tasks in `expected` that would be down only by taking over the verdict of a present task with another
-        request or endpoint. May be called from another thread."""
+        """The tasks in `expected` that would be down only because they take over a verdict.
+
+        The verdict comes from a present task whose request or endpoint is different, so no check has confirmed it for
+        the new task. May be called from another thread.
+        """
         verdicts = dict(self.verdicts)
         present = dict(self._expected)
         origins = {task: task for task in expected if task in present} | _predecessors(present, expected)
@@ -195,8 +202,10 @@ class HealthState:
         return replace(expected, by_line=rules).verdict(reports, before, now) if expected else UNKNOWN
 
     def times(self, task: Task, now: float) -> Mapping[str, float]:
-        """The seconds that checks take at each location whose report counts: infinite if they fail or get no response.
-        May be called from another thread."""
+        """The response time of the task in seconds, for each location whose report counts.
+
+        The time is infinite if the checks fail or get no response. May be called from another thread.
+        """
         times = {}
         for report, is_counted in self.reports_on(task, now):
             if is_counted:
@@ -211,7 +220,7 @@ class HealthState:
         return tuple((report, counts(report, now, locations)) for _, report in sorted(by_location.items()))
 
     def reporting_locations(self, now: float) -> set[str]:
-        """The locations that have reported recently on a task that they run, even if only that they cannot check."""
+        """The locations with a current report on a task that they run. A report that they cannot check counts too."""
         reporting = set()
         for task, by_location in self.reports.items():
             for location, report in by_location.items():
@@ -220,7 +229,7 @@ class HealthState:
         return reporting
 
     def _add(self, report: Report, now: float) -> bool:
-        """Returns whether the status of the address may have changed."""
+        """Adds one report. Returns whether the status of the address may have changed."""
         task = report.task
         self._note_contact(report, now)
         if task not in self._expected or report.place not in self._expected[task].places:
@@ -299,14 +308,19 @@ def _kind_of(reason: Reason) -> tuple[object, ...]:
 
 
 def _is_undecided(report: Report) -> bool:
-    """Whether the location has seen failures, but too few to decide. The location's earlier result counts until it
-    decides again, even if that result is about another endpoint or from before a restart."""
+    """Whether the location has seen failures, but too few to decide.
+
+    Until the location decides again, its earlier result counts, even if that result is about another endpoint or is
+    from before a restart.
+    """
     return report.state is TaskState.NO_DATA and not report.unable
 
 
 def _is_outdated(report: Report, known: Report | None, now: float) -> bool:
-    """Whether `report` is about an earlier check than the `known` report of the same location. A report that has not
-    expired is never outdated by an expired report."""
+    """Whether `report` is about an earlier check than the `known` report of the same location.
+
+    If `known` has expired and `report` has not, the result is always False.
+    """
     if known is None or known.expires <= now < report.expires:
         return False
     return 0 < report.checked < known.checked - CHECK_TIME_TOLERANCE

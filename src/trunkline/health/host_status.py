@@ -22,8 +22,11 @@ IpStatuses = Mapping[str, Status]
 
 
 def flattened_health(hosts: Sequence[Host], resolutions: Resolutions, ips: IpStatuses, unchecked: Status) -> Status:
-    """The health of a flattened address. `hosts` has its host for each record type, and `ips` the health of the IP
-    addresses that are checked. The status `unchecked` is returned if nothing is wrong and no IP address is checked."""
+    """The health of a flattened address.
+
+    `hosts` has the address's host for each record type. `ips` has the health of the IP addresses that are checked. The
+    status `unchecked` is returned if nothing is wrong and no IP address is checked.
+    """
     hosts_with_ips = [host for host in hosts if resolutions.of(host).ips]
     deciding_hosts = hosts_with_ips or hosts[:1]
     statuses = {host.type: _host_health(host, resolutions.of(host), ips, unchecked) for host in deciding_hosts}
@@ -41,8 +44,11 @@ def flattened_health(hosts: Sequence[Host], resolutions: Resolutions, ips: IpSta
 
 
 def _of_both_types(ipv4: Status, ipv6: Status) -> Status:
-    """The health of an address that is in both IPv4 and IPv6 pools. It is available if it is for either record type.
-    If the types differ, the result keeps both statuses, and each pool uses the status for its own type."""
+    """The health of an address that is in both IPv4 and IPv6 pools.
+
+    The address is available if it is available for at least one record type. If the two types differ in availability,
+    the result keeps both statuses, and each pool uses the status for its own type.
+    """
     if ipv4.steers_as(ipv6):
         is_only_ipv6_degraded = ipv6.health is Health.OK_ALERT and ipv4.health is not Health.OK_ALERT
         return ipv6 if is_only_ipv6_degraded else ipv4
@@ -88,8 +94,10 @@ def _troubles(host: Host, resolution: Resolution, checked: IpStatuses) -> list[R
 
 
 def why_without_ips(host: Host, result: HostResult) -> Reason | None:
-    """The reason if the result shows a fault of the host: its name does not exist, or has no A record. A missing AAAA
-    record is no fault, because many hosts have only IPv4."""
+    """The fault of the host that the result shows: its name does not exist, or has no A record. Otherwise None.
+
+    A missing AAAA record is not a fault, because many hosts have only IPv4.
+    """
     if not result.exists:
         return Reason("host_missing", host=host.name)
     if not result.ips and host.type == "A":
@@ -107,7 +115,7 @@ def _why_down(host: Host, result: HostResult, checked: IpStatuses) -> Reason | N
 
 
 def _ips_down(statuses: IpStatuses) -> Reason:
-    """A reason that lists the first of these IP addresses in sorted order, and why the very first is down."""
+    """A reason that lists up to MAX_NAMED_IPS of these IP addresses, sorted, and says why the first one is down."""
     ips = sorted(statuses)
     return Reason("at_addresses", addresses=tuple(ips[:MAX_NAMED_IPS]), cause=statuses[ips[0]].reason)
 

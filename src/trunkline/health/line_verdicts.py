@@ -1,4 +1,4 @@
-"""The verdict of the locations on each line, also when they have stopped reporting.
+"""The verdict of the locations on each line, including lines whose locations have stopped reporting.
 
 A fault between carriers often cuts the path to the node too, so silence does not mean that a server has recovered. If
 the locations on a line found a server down and then stop reporting, the line keeps that verdict for some time. If they
@@ -59,7 +59,7 @@ class LineRules:
         """The verdict at the last check of the line; None if that is too long ago.
 
         When several locations fall silent together, their reports expire one after the other. The report that expires
-        last must not decide alone, so all reports count that were valid at the time of the last check.
+        last must not decide alone, so every report that was valid at the time of the last check counts.
         """
         last_check = max(map(self._check_time, reports))
         if now - last_check >= self.stale_seconds:

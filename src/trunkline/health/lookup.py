@@ -8,7 +8,7 @@ from trunkline.documents.host import Host
 from trunkline.reasons.reason import Reason
 
 MAX_IPS = 32
-"""The most IP addresses of a host that are used for one line. An answer with this many still fits into a datagram."""
+"""At most this many IP addresses of a host are used for one line. Such an answer still fits into a datagram."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,7 +73,8 @@ class Lookup:
 class SerialOffset:
     """What a node adds to the serial of a zone, because the flattened addresses in its transfers have changed.
 
-    Such changes create no revision of the configuration. So the nodes exchange their offsets, and all use the highest.
+    Such changes create no revision of the configuration. So the nodes exchange their offsets, and every node uses the
+    highest offset.
     """
 
     zone: str

@@ -36,7 +36,7 @@ class CheckCounts(NamedTuple):
     """The latencies of all responses, in seconds."""
 
     def plus(self, other: CheckCounts) -> CheckCounts:
-        """The sums of both."""
+        """The sum of these counts and `other`, field by field."""
         return CheckCounts(*map(add, self, other))
 
 
@@ -62,7 +62,7 @@ class Recent:
             self._checks.pop(task, None)
 
     def of(self, task: Task, last: int) -> dict[str, tuple[Check, ...]]:
-        """The last checks of a task at each location, oldest first; at most `last` of each."""
+        """The last checks of a task at each location, oldest first; at most `last` checks per location."""
         return {location: tuple(checks)[-last:] for location, checks in sorted(self._checks.get(task, {}).items())}
 
     def time(self, task: Task, location: str) -> float:

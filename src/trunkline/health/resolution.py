@@ -1,8 +1,8 @@
 """Combines the lookups of all locations into the IP addresses of a host for each line.
 
 For each line, a lookup made by a location on that line is preferred, then a lookup with a client subnet of the line. If
-several are equally good, the first location by name decides. The result depends only on the lookups, so it is the same
-on all nodes.
+several lookups are equally good, the location whose name sorts first decides. The result depends only on the lookups,
+so it is the same on all nodes.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ MAX_DELAY = 10.0
 provided that another lookup has resolved the host since."""
 
 MAX_PERIOD = 300
-"""The most seconds between two lookups, however long the TTL is."""
+"""The longest time between two lookups, in seconds, however long the TTL is."""
 
 
 class HostResult(NamedTuple):
@@ -70,7 +70,7 @@ PENDING = Resolution()
 
 @dataclass(frozen=True, slots=True)
 class Resolutions:
-    """The resolutions of all flattened hosts. Answers are determined from these, the documents and health."""
+    """The resolutions of all flattened hosts. Together with the documents and health, they determine the answers."""
 
     hosts: Mapping[Host, Resolution] = field(default_factory=dict)
     serial_offsets: Mapping[str, int] = field(default_factory=dict)
@@ -112,7 +112,7 @@ def resolution_of(
 
     by_line: dict[str, list[Lookup]] = {line: [] for line in sorted(lines)}
     for lookup in ordered:
-        # A lookup with a subnet is for that subnet's line. Any other is for all lines that its location is on.
+        # A lookup with a subnet is for that subnet's line. A lookup without one is for all lines of its location.
         lookup_lines = (lookup.line,) if lookup.line else lines_of_locations.get(lookup.location, ())
         for line in lookup_lines:
             if line in by_line:
@@ -144,8 +144,8 @@ def needs_subnet(line: str, resolution: Resolution, lookups: Collection[Lookup])
 def _best_for_line(candidates: Sequence[Lookup], newest: float) -> Lookup | None:
     """The first of the candidates that is not obsolete. `newest` is the time of the newest result for any line.
 
-    If all results are obsolete, the best of them stays until a lookup with a subnet has been tried in its place. If
-    that lookup had no result either, None is returned, and the clients get the result of a wider line.
+    If all results are obsolete, the best obsolete result stays in use until a lookup with a subnet has been tried. If
+    that lookup gives no result, None is returned, and the clients get the result of a wider line.
     """
     with_result = [lookup for lookup in candidates if lookup.has_result]
     for lookup in with_result:

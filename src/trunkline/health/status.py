@@ -26,7 +26,7 @@ class Health(StrEnum):
 class Status:
     """Whether one address, pool or access domain is available, and why.
 
-    If it is up for some lines and down for others, `lines` has the status for each line, with `default` last.
+    If the object is up for some lines and down for others, `lines` has the status for each line, with `default` last.
     `available` then applies to the line `default`.
     """
 
@@ -50,19 +50,19 @@ class Status:
 
     @property
     def anywhere(self) -> Status:
-        """The status on the first line for which the object is available; this status itself if there is none."""
+        """The status on the first line for which the object is available. Without such a line, this status itself."""
         return next((status for _, status in self.lines if status.available), self)
 
     @property
     def is_split(self) -> bool:
-        """Whether it is available for some lines and not for others."""
+        """Whether the object is available for some lines and not for others."""
         if not self.lines:
             return False
         return any(status.available != self.available for _, status in self.lines)
 
     @property
     def down_lines(self) -> tuple[str, ...]:
-        """The lines for which it is down, if it is up for others."""
+        """The lines for which the object is down, if it is up for other lines."""
         return tuple(line for line, status in self.lines if status.health is Health.EXCEPTIONAL)
 
     def steers_as(self, other: Status) -> bool:
@@ -83,20 +83,20 @@ class Status:
 
     @property
     def fails_somewhere(self) -> bool:
-        """Whether some locations find it down, but too few for a verdict."""
+        """Whether some locations find the object down, but too few for it to count as down."""
         return self.reason.code in ("failing_at", "monitor_result", "silenced") and "failing_at" in self.reason.codes
 
     @property
     def is_disabled(self) -> bool:
-        """Whether an operator disabled it; its health may still be good."""
+        """Whether an operator disabled the object; its health may still be good."""
         return self.reason == DISABLED
 
 
 def split_status(parts: Sequence[ByLine[object]], status_on: Callable[[Sequence[str]], Status]) -> Status:
     """The status for `default`, which includes the statuses of other lines if they differ; see `for_all_clients`.
 
-    If a carrier explains the failure, the reason names no regions: they fail only because the carrier's location is in
-    these regions too.
+    If a carrier explains the failure, the reason lists no regions. The regions fail only because the carrier's location
+    is in these regions too.
     """
     lines = for_all_clients(parts, status_on, lambda status: status.available)
     _, default = lines[-1]

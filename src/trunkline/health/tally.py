@@ -1,7 +1,7 @@
 """When a task (a monitor on an address) counts as down.
 
-Its tally at one location changes after a number of successes or failures in a row. The verdict combines the reports of
-all locations.
+Each location keeps a tally for the task, whose state changes after a number of successes or failures in a row. The
+verdict combines the reports of all locations.
 """
 
 from __future__ import annotations
@@ -77,7 +77,10 @@ class Tally:
         return Tally(state, failures, since, reason, checked=at)
 
     def _success_streak(self, rules: Rules, at: float) -> tuple[int, float]:
-        """The successes in a row including this one, and when they began. If the clock was adjusted, they begin now."""
+        """The number of successes in a row, including the new success, and the time of the first.
+
+        After a gap of more than `max_gap`, or if the clock was set back, the count starts again.
+        """
         if self.successes and 0 <= at - self.checked <= rules.max_gap:
             return self.successes + 1, self.good_since
         return 1, at
@@ -130,7 +133,8 @@ def judge(
     `tied` is the verdict if the rate is 50 and exactly half of the locations find it down.
 
     A report counts only if it has not expired and its location can check. If no report counts, the verdict is stale.
-    It then follows from the last reports of the `locations` or, failing that, of locations that ran the task before.
+    A stale verdict follows from the last reports of the `locations`. If these have no results, it follows from the
+    reports of locations that ran the task before.
     """
     with_result = [report for report in reports if report.state is not TaskState.NO_DATA]
     from_locations = [report for report in with_result if report.place in locations]
@@ -160,8 +164,10 @@ def counts(report: Report, now: float, locations: Container[str]) -> bool:
 
 
 def reason_of_verdict(counted: Sequence[Report], failed: Sequence[Report], alert: bool) -> Reason:
-    """The reason that the first location (by name) with the same result as the verdict reports. If there are several
-    locations and some see a failure, the reason also says how many."""
+    """The reason for a verdict, taken from a location that agrees with the verdict: the one whose name sorts first.
+
+    If there are several locations and some see a failure, the reason also says how many see a failure.
+    """
     agreeing = failed if alert else [report for report in counted if report.state is TaskState.OK]
     first = min(agreeing, key=lambda report: report.place)
     if len(counted) == 1 or not failed:

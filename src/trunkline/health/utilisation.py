@@ -20,9 +20,9 @@ class StatedLoad(NamedTuple):
     """What the checks of one address say about its load."""
 
     utilisation: float | None
-    """1 is full; None if there is no fresh and sensible figure."""
+    """1 means fully loaded. None if there is no fresh and valid figure."""
     ignored: Mapping[str, Reason]
-    """For each monitor that got a senseless figure or none, what is wrong and how to correct it."""
+    """For each monitor that got an invalid figure or no figure: what is wrong and how to correct it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,14 +39,14 @@ class StatedOverload:
 
 
 Overload = Load | StatedOverload
-"""An overloaded address: by its queries, or by what its server states."""
+"""An address that is overloaded, judging either by its query rate or by what its server states."""
 
 
 def figure_of(report: Report, monitor: Monitor, now: float) -> float | Reason | None:
     """The utilisation in a report, or why its figure is ignored. None if the report has no fresh figure, or if the
     server is down for that location.
 
-    The age of the check decides, because a restart gives saved reports a new expiry time.
+    Freshness depends on the age of the check, not on `expires`, because a restart renews the expiry of saved reports.
     """
     if report.load is None or not monitor.utilisation_header or report.state is not TaskState.OK:
         return None
@@ -55,7 +55,7 @@ def figure_of(report: Report, monitor: Monitor, now: float) -> float | Reason | 
 
 
 def stated_load(reports: Iterable[Report], monitors: Mapping[str, Monitor], now: float) -> StatedLoad:
-    """The load of an address, from the reports that count on its tasks.
+    """The load of an address. `reports` are the reports on its tasks that still count.
 
     - Several locations are combined by their median, so that one outlier changes little.
     - The IP addresses of a flattened host are combined by their mean, because they share its clients.

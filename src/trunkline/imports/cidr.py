@@ -1,4 +1,4 @@
-"""Plain lists of networks. Either all networks belong to one line, or each is followed by the code of its line.
+"""Plain lists of networks. Either all networks belong to one line, or each network is followed by a line code.
 
 In this module, a "line" is a set of clients such as `telecom`. A line of the file is called its `text`, or a row.
 """
@@ -68,7 +68,7 @@ def read_cidr(path: Path, options: ImportOptions, progress: Progress) -> Iterato
 def looks_like_cidr(head: bytes, tail: bytes) -> bool:
     """Whether a file looks like a list of networks.
 
-    The first row that has a network decides. It may hold only networks (valid or not) and one line code.
+    The first row that has a network decides. That row must hold nothing but networks (valid or not) and one line code.
     """
     text = first_line(head, _LIKE_NETWORK.search)
     try:
@@ -106,7 +106,7 @@ def _header(path: Path) -> str | None:
 def _is_prefix_length(words: list[str], length: str) -> bool:
     """Whether the number after a single address is its prefix length.
 
-    The number can also be a flag, so it counts as a length only if the network has no host bits set.
+    The number can also be a flag such as 1, so it counts as a length only if the network has no host bits set.
     """
     if len(words) != 1:
         return False
@@ -173,7 +173,7 @@ class _RowParser:
     def _first_and_last(self, first: str, last: str) -> tuple[int, int, int]:
         """The range between two addresses in one row.
 
-        The addresses could also mean two single servers. They count as a range if it consists of whole networks (/24,
+        The addresses could also mean two single servers. They count as a range if they enclose whole networks (/24,
         or /64 for IPv6), if an earlier row had a range, or if no address lies between them.
         """
         address_bits, low, high = parse_range(first, last)

@@ -22,7 +22,7 @@ class ImportOptions:
     line: str = ""
     """For a plain list of networks, the line that they belong to."""
     cities: bool = False
-    """Whether networks in mainland China get the name of their city as `Facts.evidence`."""
+    """Whether `Facts.evidence` is set to the name of the city, for networks in mainland China."""
     notices: list[str] = field(default_factory=list, compare=False)
     """An output: the format's reader appends its remarks for the operator to this list."""
 

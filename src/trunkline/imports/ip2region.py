@@ -10,8 +10,8 @@ A file consists of:
 
 A file of version 2 is always IPv4. In version 3, the header gives the address family.
 
-The texts have three layouts. `0` and empty fields are unknown. Files that users build themselves can have more fields
-at the end.
+The texts have three layouts. A field that is `0` or empty means "unknown". Files that users build themselves can have
+more fields at the end.
 
     country|area|province|city|owner        until 2024
     country|province|city|owner             2025

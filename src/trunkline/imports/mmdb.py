@@ -1,4 +1,4 @@
-"""MaxMind DB files, *.mmdb, of any vendor. These fields of the data records are used, in these products:
+"""MaxMind DB files, *.mmdb, of any vendor. The table lists the fields that are used, and products that have them:
 
     autonomous_system_number  isp     GeoLite2-ASN, GeoIP2-ISP, DB-IP, ip-location-db
     asn                               IPinfo Lite
@@ -80,8 +80,8 @@ def _tree(path: Path, content: mmap) -> Tree:
 class _Records:
     """The data records of a file. Each is decoded once, even if many networks refer to it.
 
-    As long as no record had usable fields, `unused_fields` lists the field names of the last record that was decoded.
-    They are shown in the error for a file without usable fields. After the first usable record it stays empty.
+    Until a record with usable fields is decoded, `unused_fields` lists the field names of the last decoded record.
+    After that, `unused_fields` stays empty. The names are shown in the error for a file without usable fields.
     """
 
     def __init__(self, tree: Tree, *, cities: bool) -> None:

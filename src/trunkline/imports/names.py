@@ -69,7 +69,7 @@ def _patterns() -> Sequence[tuple[str, re.Pattern[str]]]:
 
 
 SEPARATE_REGIONS = ("HK", "MO", "TW")
-"""Regions that some databases treat as provinces of China. In the catalogue they have lines like countries."""
+"""Regions that some databases treat as provinces of China. In the catalogue, each has its own line, as countries do."""
 
 _SUFFIX = re.compile(
     r"(省|市|(壮族|回族|维吾尔)?自治区|特别行政区"

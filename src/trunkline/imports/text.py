@@ -45,7 +45,7 @@ _GZIP_ERRORS = (EOFError, zlib.error)
 
 
 def text_format(name: str, title: str, read_row: Callable[[str], Row | None], is_row: Callable[[str], Any]) -> Format:
-    """Builds a Format for files that have one row in each line that is not empty.
+    """Builds a Format for text files in which each non-empty line is one row.
 
     `read_row` parses a line. `is_row` is called with the first line of a file, to detect the format. Both functions
     raise ValueError for invalid lines.
@@ -78,7 +78,10 @@ def sample(path: Path) -> tuple[bytes, bytes]:
 
 
 def first_line(head: bytes, is_data: Callable[[str], object] = bool) -> str:
-    """The first line that is not empty, is not a comment, and passes `is_data`; "" if it is missing or is not text."""
+    """The first line that is not empty, is not a comment, and passes `is_data`.
+
+    Returns "" if there is no such line, or if that line is not valid text.
+    """
     for line in decode_text(head).split("\n"):
         line = line.strip()
         if line and not line.startswith("#") and is_data(line):
@@ -132,7 +135,7 @@ def _numbered_lines(path: Path, progress: Progress) -> Iterator[tuple[int, str]]
 
 
 def _decoded(line: str) -> str:
-    """Removes byte-order marks, and decodes a line that is not UTF-8."""
+    """The line without byte-order marks. If it is not valid UTF-8, it is decoded again with a detected encoding."""
     if SURROGATE.search(line):
         return decode_text(line.encode(errors="surrogateescape"))
     return normalize_lines(line)

@@ -1,7 +1,7 @@
 """The folder of stored line tables, called generations, and the file that records which one is in use.
 
 lines/in_use.json     {"current": 7, "previous": 5, …}    0 is the embedded table; replaced atomically
-lines/waiting.json    {"number": 8, "since": 1767225600.0}    a new table that other nodes must use before this one
+lines/waiting.json    {"number": 8, "since": 1767225600.0}    a new table that other nodes must try first
 lines/7/              table · made.json · NAME.layer …     written before it is used, never changed afterwards
 lines/incoming/…/     files of running jobs, one folder each
 """
@@ -91,7 +91,7 @@ class Folder:
 
     @property
     def waiting(self) -> WaitingTable | None:
-        """The waiting table, or None. If `waiting.json` is damaged it is None too: other nodes still have the table."""
+        """The waiting table, or None. A damaged `waiting.json` is ignored, because other nodes still have the table."""
         try:
             return read_json_file(self.path / "waiting.json", _WAITING)
         except (OSError, LineTableUnreadable):

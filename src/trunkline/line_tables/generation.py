@@ -78,7 +78,7 @@ def write_generation(
 ) -> None:
     """Writes a complete generation, or nothing.
 
-    `before` is the folder of an earlier generation. Layers that have the same content there become hard links.
+    `before` is the folder of an earlier generation. A layer that is unchanged since then is written as a hard link.
 
     Raises OSError, for example if the disk is full.
     """
@@ -116,7 +116,7 @@ def stack(imported: Sequence[Layer]) -> tuple[Layer, ...]:
 
 
 def with_layer(imported: Sequence[Layer], layer: Layer) -> tuple[Layer, ...]:
-    """Adds a layer on top, or replaces the one with the same name in its position."""
+    """Adds a layer on top. If a layer with the same name exists, the new layer takes its position instead."""
     if any(existing.name == layer.name for existing in imported):
         return tuple(layer if existing.name == layer.name else existing for existing in imported)
     return (*imported, layer)
@@ -128,7 +128,7 @@ def without_layer(imported: Sequence[Layer], name: str) -> tuple[Layer, ...]:
 
 
 def version_of(layers: Sequence[Layer]) -> str:
-    """The layers with a date, as text: "country 2026-06-17, asn 2026-11-01, cn 2026-11-20"."""
+    """Lists the layers that have a date: "country 2026-06-17, asn 2026-11-01, cn 2026-11-20"."""
     return ", ".join(f"{layer.name} {layer.source.date}" for layer in layers if layer.source.date)
 
 

@@ -91,7 +91,7 @@ class JobResult:
     error: str = ""
     """Why the job could not be done."""
     waits: bool = False
-    """Whether this node waits with the new table until other nodes use it."""
+    """Whether this node starts to use the new table only after other nodes use it."""
 
 
 REQUEST_JSON: TypeAdapter[JobRequest] = TypeAdapter(JobRequest)

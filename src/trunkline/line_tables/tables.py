@@ -2,7 +2,7 @@
 
 A line table has the carrier, region or cloud of each network. It consists of layers: the embedded table, which is part
 of trunkline, and above it the files that operators imported. Each table has a number, and a new table never overwrites
-the files of another.
+the files of another table.
 """
 
 from __future__ import annotations
@@ -185,7 +185,7 @@ class LineTables:
         return self._load(number)
 
     def begin_with_provinces(self) -> None:
-        """Adds the embedded layer of provinces. Only for a new installation: otherwise the operator decides that."""
+        """Adds the embedded layer of provinces to a new installation. In an existing one, the operator decides."""
         number = self._folder.next_number()
         table = with_provinces()
         layers = (provinces(),)

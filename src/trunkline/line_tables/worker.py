@@ -127,8 +127,8 @@ def _with_newest_provinces(imported: tuple[Layer, ...]) -> tuple[Layer, ...]:
 def _build_table(request: JobRequest, folder: Folder, imported: Sequence[Layer]) -> JobResult:
     """Builds the table with these imported layers, and compares it with the current one.
 
-    A newly imported layer may take many addresses from small carriers, because databases disagree about them. This
-    is not allowed for a layer that replaces an embedded layer, or for any other kind of job.
+    The import of an additional layer is allowed to take many addresses from small carriers, because databases disagree
+    about small carriers. In any other job, including an import that replaces an embedded layer, that is a violation.
     """
     _report("composing")
     layers = generation.stack(imported)

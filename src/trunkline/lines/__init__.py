@@ -1,4 +1,4 @@
-"""Lines: classes of clients by carrier, region, cloud vendor or search engine, and the table that finds them.
+"""Lines: classes of clients by carrier, region, cloud vendor or search engine, and the table of their addresses.
 
 catalogue        all built-in lines: codes, names, parents, categories
 layer            what one data source says about all networks: their carrier, province, country and so on ("facts")

@@ -160,8 +160,7 @@ def _subdivide(root: Line, carrier: str) -> Iterator[Line]:
 
 
 def _subline(root: Line, code: str, parent: str, name: str, zh: str) -> Line:
-    """A line below `root`. If `root` is a carrier, the line's English and Chinese names are prefixed with the
-    carrier's."""
+    """A line below `root`. If `root` is a carrier, the line's English and Chinese names begin with the carrier name."""
     if root.category is Category.REGION:
         return Line(code, name, zh, parent, root.category)
     return Line(code, f"{root.name}, {name}", f"{root.zh}{zh}", parent, root.category)

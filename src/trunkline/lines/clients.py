@@ -22,15 +22,19 @@ def clients_on(lines: Iterable[str], table: LineTable, representatives: Iterable
 
 
 def client_on(code: str, lines_by_client: Mapping[str, tuple[str, ...]]) -> str | None:
-    """`lines_by_client` has the lines of each client, the best first. Returns the client that ranks the line `code`
-    highest, or None if no client is on that line."""
+    """The client for which the line `code` has the highest precedence; None if no client is on that line.
+
+    `lines_by_client` has the lines of each client, in order of precedence.
+    """
     matching = [client for client, lines in lines_by_client.items() if code in lines]
     return min(matching, key=lambda client: lines_by_client[client].index(code), default=None)
 
 
 def any_client_on(code: str, table: LineTable) -> str | None:
-    """Searches the whole table for an address on the line; None if there is none. This also works for lines that no
-    representative is on, such as those with only IPv6 clients."""
+    """Searches the whole table for an address on the line. Returns None if the line has no addresses.
+
+    This also works for lines without a representative, such as lines with only IPv6 clients.
+    """
     # A class is a list of lines that some clients share. Each range of addresses has the number of its class.
     matching_class_numbers = {number for number, lines in enumerate(table.classes) if code in lines}
     if not matching_class_numbers:

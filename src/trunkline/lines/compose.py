@@ -176,15 +176,15 @@ def _overlay_all(layers: Sequence[Layer], half: int, below: FactRanges, fact_ind
 
 
 def _overlay(above: Ranges, below: FactRanges, combined_index: Callable[[int, int], int]) -> FactRanges:
-    """Puts the ranges `above` on top of the ranges `below`. The result has a range wherever either begins one.
+    """Puts the ranges `above` on top of the ranges `below`. The result is split wherever a range of either begins.
 
     `combined_index` takes the index of the facts above and of the facts below, and returns the index of their
     combination. Where `above` has no facts, the ranges of `below` are copied in one step.
     """
     below_starts, below_classes = below
     if len(below_classes) == 1:  # `below` is a single range, so the result has the same boundaries as `above`
-        numbers = {number: combined_index(number, below_classes[0]) for number in sorted(set(above.classes))}
-        return above.numbers(), array("I", map(numbers.__getitem__, above.classes))
+        new_index_by_old = {old: combined_index(old, below_classes[0]) for old in sorted(set(above.classes))}
+        return above.numbers(), array("I", map(new_index_by_old.__getitem__, above.classes))
     starts: list[int] = []
     classes = array("I")
     renumbered_by_above_class: dict[int, dict[int, int]] = {}
@@ -234,7 +234,7 @@ def matching_lines(facts: Facts) -> Labels:
 
     - A carrier line stands for the carrier's network in mainland China, because traffic between carriers is slow there.
     - Networks that Chinese carriers run abroad (China Telecom Global, China Mobile Hong Kong …) match no carrier line.
-      They match the line of their country, or `oversea` if the source has no country for them or has mainland China.
+      They match the line of their country. If the source gives no country, or gives CN, they match `oversea`.
     - Addresses of a mainland network that are used abroad match the carrier line, but no province.
     - Hong Kong, Macao and Taiwan are under `os_asia`.
     - An unknown country matches no region.

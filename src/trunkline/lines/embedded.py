@@ -55,7 +55,7 @@ def with_provinces() -> LineTable:
 
 @cache
 def embedded_base() -> BaseTable:
-    """The embedded layers that lie below imported layers, combined. These are all except the layer `special`."""
+    """The embedded layers that lie below imported layers, combined: all embedded layers except `special`."""
     *lower_layers, _special = embedded_layers()
     return BaseTable.of(lower_layers)
 

@@ -40,9 +40,11 @@ def compare_layer(ours: Sequence[Layer], theirs: Layer) -> FileComparison:
 
     Only public addresses for which the file has a value are compared.
 
-    Carriers are compared only where at least one side has a mainland carrier. Most of the world has none, and counting
-    all those addresses would hide the differences. A source that assigns Hong Kong, Macao and Taiwan to CN is reported
-    as different, because these regions have lines of their own.
+    Carriers are compared only where at least one side has a mainland carrier. Most addresses in the world have no such
+    carrier, and counting them would hide the differences.
+
+    A source that assigns Hong Kong, Macao and Taiwan to CN is reported as different, because these regions have lines
+    of their own.
     """
     our_layer = merge_layers(ours)
     their_layer = merge_layers((theirs, special()))

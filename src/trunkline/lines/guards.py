@@ -17,14 +17,14 @@ MIN_KEPT_SHARE = 0.8
 """The share of its addresses that a line must keep. It applies to each carrier and to the lines in WIDEST_REGIONS."""
 
 MAX_CHANGED_SHARE = 0.05
-"""The share of all carriers' addresses that may change to another carrier or to none."""
+"""The share of all carriers' addresses that may move to another carrier, or lose their carrier."""
 
 LARGE_CARRIER_SHARE = 0.01
 """A carrier is large if it has at least this share of all carriers' addresses."""
 
 WIDEST_REGIONS = frozenset({"internal", "oversea"})
-"""The lines of mainland China and of the rest of the world. They are checked because a broken list of countries changes
-them, while it changes no carrier line."""
+"""The lines of mainland China and of the rest of the world. A broken list of countries changes these lines but no
+carrier line, so they are checked too."""
 
 MAX_NAMED_RESOLVERS = 5
 """The most resolvers on a wrong line that are reported individually. The others are only counted."""
@@ -39,8 +39,8 @@ def violations(diff: LineTableDiff, results: Sequence[Result], *, large: float =
     `diff` compares the two tables. `results` are the results of the known resolvers in the new table. IPv4 and IPv6 are
     checked separately. Addresses that have no carrier now may change to any carrier.
 
-    `large` is the share of all carriers' addresses from which on a carrier counts as large. The losses of a smaller
-    carrier are no violation; `notices` reports them.
+    A carrier counts as large if its share of all carriers' addresses is at least `large`. The losses of a smaller
+    carrier are not a violation; `notices` reports them.
     """
     requirement = f"at least {100 * MIN_KEPT_SHARE:.0f} % are required"
     losses = [f"{loss}, and {requirement}; {FORCE_HINT}" for share, loss in _losses(diff) if share >= large]

@@ -49,7 +49,7 @@ Row = tuple[int, int, int, Facts]
 """(32 or 128 bits, first address, last address, facts)."""
 
 MAX_DISTINCT_FACTS = 1 << 18
-"""The most different Facts values in one layer."""
+"""The maximum number of distinct Facts values in one layer."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,7 +94,7 @@ class Layer:
         return self.v4, self.v6
 
     def find(self, address: IPAddress) -> LayerRange:
-        """The range that contains an address, with its facts. These are NO_FACTS if the source lacks the address."""
+        """The range that contains an address, with its facts: NO_FACTS if the source lacks the address."""
         ranges = self.v4 if address.version == 4 else self.v6
         position = ranges.position(int(address))
         first = to_address(ranges.bits, ranges.first(position))
@@ -103,7 +103,9 @@ class Layer:
 
 
 def build_layer(name: str, rows: Iterable[Row], source: Source | None = None) -> Layer:
-    """Builds a layer from rows in any order. Where rows overlap, the narrowest wins; of equally narrow rows, the last.
+    """Builds a layer from rows in any order.
+
+    Where rows overlap, the narrowest row wins. Of equally narrow rows, the last one wins.
 
     Rows in ascending order are processed fastest. A row needs 12 bytes of memory for IPv4 and 36 for IPv6 while the
     layer is built, and more if rows are not in order. Raises LayerRefused for more than MAX_DISTINCT_FACTS different
@@ -153,7 +155,8 @@ def _join_neighbours(rows: Iterable[Row]) -> Iterator[Row]:
 def keep_fields(layer: Layer, only: Collection[str]) -> Layer:
     """The layer with only these fields of its facts.
 
-    `evidence` is kept too, unless no field that determines lines has a value. `asn` is kept if `carrier` is.
+    `evidence` is kept too, and `asn` is kept if `carrier` is kept. Facts that are left without a value in any of
+    LINE_FIELDS become NO_FACTS.
     """
     kept_fields = {*only, "evidence"}
     if "carrier" in only:

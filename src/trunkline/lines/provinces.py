@@ -59,7 +59,7 @@ def rows_of_provinces(rows: Iterable[Row], table: LineTable) -> Iterator[Row]:
 
 
 def _within_carriers(rows: Iterable[Row], table: LineTable) -> Iterator[Row]:
-    """The parts of the IPv4 rows that belong to a carrier in `UNRELIABLE_CITIES` and are in none of its cities."""
+    """The parts of the IPv4 rows whose carrier is in `UNRELIABLE_CITIES`, unless their city is listed for it."""
     v4 = table.client_classes.v4
     carrier_of_class = [_listed_carrier(lines) for lines in table.classes]
     for bits, first, last, facts in rows:

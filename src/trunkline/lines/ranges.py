@@ -65,7 +65,8 @@ LOW_64_BITS = (1 << 64) - 1
 class Ranges:
     """Sorted ranges that cover one address family without gaps. Each range has a first address and a class.
 
-    Addresses are integers. A "position" is the index of a range, which for IPv6 is not its index in `starts`.
+    Addresses are integers. A "position" is the index of a range. For IPv6 it differs from the range's index in
+    `starts`, because each address takes two words.
     """
 
     bits: int

@@ -119,7 +119,7 @@ class LineTable:
 
 
 def _example_in(ranges: Ranges, position: int) -> IPAddress:
-    """The second address of a range, because the first is usually the network address; or else its only address."""
+    """The second address of a range, or its only address. The first is avoided: it is usually the network address."""
     return to_address(ranges.bits, min(ranges.first(position) + 1, ranges.last(position)))
 
 
@@ -145,7 +145,7 @@ def separate_private(table: LineTable) -> LineTable:
 def _with_private_class(ranges: Ranges, default_only_classes: Collection[int], private_class: int) -> Ranges:
     """Moves the private addresses that are in one of the `default_only_classes` to `private_class`.
 
-    This relies on no two private networks being adjacent, and none being at the end of the address space.
+    This assumes that private networks are not adjacent to each other, and are not at the end of the address space.
     """
     networks = sorted((first, last) for bits, first, last in map(parse_network, PRIVATE) if bits == ranges.bits)
     borders = (border for first, last in networks for border in (first, last + 1))

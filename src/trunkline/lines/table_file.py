@@ -2,7 +2,7 @@
 
 A file consists of:
 1. the line "trunkline flat 3"
-2. a header, which is one line of JSON: {"kind", "order": byte order, "v4": number of ranges, "v6": the same, …}
+2. a header, which is one line of JSON: {"kind", "order": byte order, "v4": number of ranges, "v6": likewise, …}
 3. four columns: the first addresses of the IPv4 ranges (32 bits each), their classes, the first addresses of the IPv6
    ranges (two 64-bit words each, the high word first), and their classes
 4. the CRC-32 of all preceding bytes, in little-endian byte order
@@ -158,7 +158,7 @@ def _encode(kind: str, header: Header, v4: Ranges, v6: Ranges) -> list[bytes]:
 
 
 def _parse(content: bytes | memoryview, kind: str) -> tuple[Header, Sequence[memoryview]]:
-    """The header and the four columns of a file. Their values are not validated, because the checksum is verified."""
+    """The header and the four columns of a file. The checksum is verified, so the values are not validated."""
     view = _verify_checksum(memoryview(content))
     header, offset = _read_header(view)
     if header["kind"] != kind:

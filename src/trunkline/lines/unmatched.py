@@ -15,7 +15,7 @@ from trunkline.lines.catalogue import DEFAULT, ancestors, canonical, catalogue
 from trunkline.reasons.reason import Reason
 
 Unmatched = Mapping[str, int | None]
-"""For each line with few or no addresses, its number of IPv4 addresses; None if it has neither IPv4 nor IPv6."""
+"""For each line with few or no addresses, its number of IPv4 addresses; None if it has no addresses at all."""
 
 MIN_ADDRESSES = 1 << 16
 """A large carrier's line for an area or province counts as incomplete if it has fewer IPv4 addresses than this. These
@@ -24,7 +24,7 @@ carriers have millions in each province."""
 LARGE_CARRIERS = ("telecom", "unicom", "mobile")
 
 MAX_NAMED_LINES = 5
-"""The most lines that one warning names."""
+"""The maximum number of lines that are listed in one warning."""
 
 _KINDS_WITH_LINES = (AccessDomain.kind, Pool.kind)
 
@@ -100,5 +100,5 @@ def _remedy(code: str, unmatched: Unmatched) -> Reason:
 
 
 def _count_unnamed(lines: Sequence[str]) -> int | None:
-    """How many of these lines a warning does not name; None if it names all."""
+    """How many of these lines are not listed in a warning; None if all are listed."""
     return len(lines) - MAX_NAMED_LINES if len(lines) > MAX_NAMED_LINES else None
