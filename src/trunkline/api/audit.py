@@ -1,4 +1,4 @@
-"""Gives the audit log what only the API knows of a request."""
+"""Adds the details of an HTTP request to its entry in the audit log."""
 
 from __future__ import annotations
 
@@ -16,8 +16,10 @@ from trunkline.runtime.audit import Entry, Event, audited
 
 @contextmanager
 def audited_request(request: Request, event: Event) -> Iterator[Entry]:
-    """Like `audited`, with the request, its client and its caller. Of the query, which may hold anything, only the
-    reason is logged."""
+    """Like `audited`, but also records the request, its client and its caller.
+
+    The query string may hold anything, so only its parameter `why` is logged.
+    """
     with audited(event) as entry:
         entry.client = client_address(request) or None
         entry.request = f"{request.method} {request.scope['path']}"
@@ -34,7 +36,7 @@ def audited_request(request: Request, event: Event) -> Iterator[Entry]:
 
 
 async def audit_change(request: Request) -> AsyncIterator[None]:
-    """The first dependency of a route that changes something, so that all refusals are logged too."""
+    """Audits a request that changes something. It is the route's first dependency, so that all refusals are logged."""
     with audited_request(request, "change"):
         yield
 

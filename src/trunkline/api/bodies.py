@@ -35,7 +35,7 @@ ZONE_FILE = "text/dns"
 """The media type of a zone file (RFC 4027)."""
 
 UNCHANGED: dict[int | str, dict[str, Any]] = {304: {"description": "Not changed since If-None-Match"}}
-"""The description for OpenAPI of the response that `not_modified` returns."""
+"""How OpenAPI describes the response that `not_modified` returns."""
 
 
 async def read_bytes(request: Request) -> bytes:

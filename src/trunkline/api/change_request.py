@@ -81,12 +81,15 @@ class ChangeRequest:
         reason = self.why or change.reason
         expected = await self._past_sign_ins(expected)
         change = replace(change, reason=reason, expected=expected, idempotency_key=self.idempotency_key)
-        with audited_request(self.http, "change"):  # for routes that viewers may use for plans
+        # A route that also makes plans is open to viewers and not audited as a whole, so its write is audited here.
+        with audited_request(self.http, "change"):
             return await submit(self.node, change, self.caller)
 
     async def _past_sign_ins(self, expected: Precondition) -> Precondition:
-        """Expects the newest revision if only sign-ins have been written since the expected one. So a colleague who
-        signs in does not make a preview outdated."""
+        """Moves the precondition to the newest revision, if all writes after the expected revision were sign-ins.
+
+        So a preview does not become outdated just because a colleague signs in.
+        """
         newest = self.node.config.revision
         if expected.store_revision is None or expected.store_revision >= newest:
             return expected

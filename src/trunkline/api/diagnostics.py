@@ -100,7 +100,7 @@ async def read_simulation(
     address: Annotated[Names, Query(description="these addresses")] = None,
     pool: Annotated[Names, Query(description="all addresses of these pools")] = None,
     line: Annotated[Names, Query(description="everything that serves these lines, or narrower ones")] = None,
-    cut: Annotated[Names, Query(description="ADDRESS:LINE: the address, only at the locations on the line")] = None,
+    cut: Annotated[Names, Query(description="ADDRESS:LINE: the address fails only for locations on the line")] = None,
 ) -> Simulation:
     """The answers if these addresses failed, with the current configuration and health. Nothing is changed."""
     failing = Failing(address or (), pool or (), line or (), cut or ())

@@ -51,7 +51,8 @@ REFUSALS = (NO_TOKEN, "token_unknown", "token_expired", "role_refused", "token_o
 class ErrorBody:
     """The name of the error, a sentence, and each problem of an object with its field and remedy.
 
-    `reasons` has the same content as data: one reason for each problem, or without problems one for the sentence.
+    `reasons` has the same content as data: one reason for each problem. If there are no problems, it has one reason,
+    for the sentence.
     """
 
     error: str
@@ -135,7 +136,7 @@ async def _routing_error(request: Request, error: Exception) -> Response:
 
 def _methods_at(request: Request) -> list[str]:
     """The methods that are allowed for the path of the request. The router's own Allow header is incomplete: each
-    method has its own route, and the router names only the first."""
+    method has its own route, and the header lists only the method of the first route."""
     methods: set[str] = set()
     for route in request.app.routes:
         match, _ = route.matches(request.scope)
@@ -191,7 +192,7 @@ class AccessLog:
             log.warning(f"refused a request from {address or 'a local client'}: {error}")
 
     def warn(self, line: str) -> None:
-        """Logs a line, unless it was logged shortly before or there have been too many."""
+        """Logs a warning, unless it was logged shortly before or there have been too many warnings."""
         if self._limit.allows(line):
             log.warning(line)
 

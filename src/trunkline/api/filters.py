@@ -29,7 +29,8 @@ EQUALITY_FIELDS = ("protocol", "type", "enabled", "state")
 
 USAGE_FIELDS = (Pool.kind, Address.kind, Monitor.kind)
 """Fields of filters that are named after a kind, and hold the name of an object of that kind. They select the objects
-that use it, directly or indirectly: `monitor=ping` selects the pools that have an address which ping checks."""
+that use the named object, directly or indirectly. For example, `monitor=ping` selects the pools with an address that is
+checked by the monitor ping."""
 
 Enabled = Annotated[bool | None, Query(description="only those that are enabled, or that are not")]
 OverrideState = Annotated[
@@ -39,8 +40,11 @@ OverrideState = Annotated[
 
 @dataclass(frozen=True, slots=True)
 class Filter:
-    """Filters objects of any kind by a text and by team. Subclasses add fields. Those listed in EQUALITY_FIELDS or
-    USAGE_FIELDS are applied by `matching_keys`, not by `matches`."""
+    """Filters objects of any kind by a text and by team.
+
+    Subclasses add fields. The fields listed in EQUALITY_FIELDS or USAGE_FIELDS are applied by `matching_keys`, not by
+    `matches`.
+    """
 
     contains: Annotated[
         Contains, Query(description="only those with this text in the name, endpoint or remark, in upper or lower case")
@@ -183,7 +187,7 @@ def _is_of_team(document: Document, team: str, config: Config) -> bool:
 
 def _with_line(config: Config, keys: Sequence[str], line: str) -> list[str]:
     """The keys of the access domains that use the line, or a narrower line within it. The default line is an exception:
-    every line is within it, so it selects only the access domains that name it."""
+    every line is within it, so it selects only the access domains that use the default line itself."""
 
     def has_line(domain: AccessDomain) -> bool:
         lines = configured_lines(domain, config)

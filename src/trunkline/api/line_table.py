@@ -77,8 +77,8 @@ async def test_known_resolvers(node: ThisNode) -> tuple[TestedResolver, ...]:
 
 @router.add("POST /line_table/test", VIEWERS, "Test the line table with your own resolvers", body=_CSV)
 async def test_resolvers(request: Request, node: ThisNode) -> tuple[TestedResolver, ...]:
-    """The body is CSV with a header. The columns are address, line and optionally name. An empty line means that the
-    resolver belongs to no carrier."""
+    """The body is CSV with a header. The columns are address, line and optionally name. If the column line is empty,
+    the resolver belongs to no carrier."""
     text = decode(await read_bytes(request))
     return await asyncio.to_thread(lambda: compare_resolvers(node, read_resolvers(text, "body")))
 
@@ -149,7 +149,7 @@ async def agree(
 
 @router.add("GET /line_table/acts", VIEWERS, "Jobs on the line table")
 async def read_acts(node: ThisNode) -> list[JobStatus]:
-    """The newest job comes first. The list leaves out which clients each job has moved to other lines."""
+    """The newest job comes first. The list does not say which clients each job has moved to other lines."""
     return [status_of(job) for job in node.line_tables.jobs]
 
 

@@ -59,10 +59,10 @@ async def read_history(
     before: Annotated[int | None, Query(ge=1, le=2**53 - 1, description="only writes older than this revision")] = None,
     changes: Annotated[
         int | None,
-        Query(ge=1, le=1000, description="only the first so many changes of each write, with the fields that differ"),
+        Query(ge=1, le=1000, description="at most this many changes of each write, with the fields that differ"),
     ] = None,
 ) -> tuple[HistoryEntry, ...]:
-    """The newest write comes first. With `kind` and `key`, only the changes of such objects are listed. In a change,
+    """The newest write comes first. With `kind` and `key`, only the changes of that object are listed. In a change,
     `before` and `after` are empty if the token may not read the object."""
     filters = {"kind": kind, "key": key, "by": by, "since": since, "until": until, "limit": limit, "before": before}
     return await history(node, reader=caller, changes=changes, contains=contains, **filters)

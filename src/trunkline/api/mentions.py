@@ -65,8 +65,8 @@ class Search:
         self._compiled = compiled
         self._terms = [_Term.parse(mention) for mention in mentions if mention.strip()]
         self._missing_terms: dict[object, list[_Term]] = {}
-        """A cache of the terms that a row's status does not match, so that they must be in its name. Access domains
-        with the same settings and answers share an entry."""
+        """For each row, a cache of the terms that its status does not match. The row matches only if its name has these
+        terms. Access domains with the same settings and answers share an entry."""
 
     def matches(self, kind: str, key: str, status: Status) -> bool:
         """Whether the row of that object matches every term, through either its status or its name."""
@@ -74,9 +74,11 @@ class Search:
             return True
         config = self._compiled.config
         document = config.documents[kind, key]
-        cache_key: object = key
+        cache_key: object
         if isinstance(document, AccessDomain):
             cache_key = id(self._compiled.choices.get(key)), document.settings
+        else:
+            cache_key = key
         if cache_key not in self._missing_terms:
             self._missing_terms[cache_key] = list(self._terms_not_in_status(document, status))
         return all(term.is_in_name(document, config) for term in self._missing_terms[cache_key])
@@ -90,7 +92,7 @@ class Search:
                 yield term
 
     def _texts(self, document: Document, status: Status) -> Iterable[str]:
-        """The texts of a row in which words are searched, apart from the name."""
+        """The texts of a row to search for words. The name is not among them."""
         if isinstance(document, AccessDomain):
             choices = self._compiled.choices.get(document.key, {})
             # Each key of `choices` has the configured lines of some clients, the best match first.

@@ -36,7 +36,7 @@ MAX_DOMAINS = 10_000
 have series, unless the request asks for all. The reason is that Prometheus waits only ten seconds for a response."""
 
 MAX_SHARE_SERIES = 1000
-"""The maximum number of series for the shares of spill-over. The first access domains by name have them."""
+"""The maximum number of series for the shares of spill-over. Access domains get these series in order of name."""
 
 FLOAT_EXACT_LIMIT = 2**53
 """Whole numbers below this limit are exact in a float."""
@@ -170,7 +170,7 @@ class _CurrentMetrics(Collector):
         yield counter("access_domain_queries", help_text, domains | others, "name", "type")
 
     def _loads(self) -> Iterator[Metric]:
-        """The query rates of addresses and pools. If there are very many, only those with queries have a series."""
+        """The query rates of addresses and pools. Above MAX_NAMES, only those with queries have a series."""
         loads = present_loads(self.node.queries.meter, self.published, (), ())
         config = self.published.compiled.config
         for kind, names, kind_loads in (
@@ -212,7 +212,7 @@ class _CurrentMetrics(Collector):
         yield gauge("store_revision", "The newest revision known.", node.config.revision)
 
     def _nodes(self) -> Iterator[Metric]:
-        """A single node has none of these metrics."""
+        """The metrics of each node that shares this configuration. A node that runs alone has none of them."""
         nodes = self.members.present()
         if len(nodes) < 2:
             return
@@ -265,7 +265,7 @@ def _spill_shares(keys: Iterable[str], published: EngineState) -> Iterator[tuple
 
 
 Values = float | Mapping[Any, float]
-"""The value of a metric without labels, or else the values by label value (a tuple if there are several labels)."""
+"""One value for a metric without labels, or else a value for each label value. With several labels, keys are tuples."""
 
 
 def gauge(name: str, help_text: str, values: Values, *labels: str) -> Metric:

@@ -67,7 +67,8 @@ async def try_unsaved_contact_group(request: Request, node: ThisNode, caller: Ca
     written. A team may test only a group that it could save."""
     group = read_document(ContactGroup, await read_json(request), lambda path: "contact group")
     if caller.teams:
-        # A copy of a stored group is no change, so `prepare` would let it pass, whoever owns its variables.
+        # A body that equals a stored group changes nothing, so `prepare` would accept it, even if another team owns the
+        # variables that it uses. So ownership of the stored group is checked first.
         if stored := node.config.contact_groups.get(group.name):
             require_owned(caller, stored, node.config)
         await asyncio.to_thread(prepare, node, apply([group], teams=caller.teams), caller, node.config)

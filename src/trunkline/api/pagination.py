@@ -1,8 +1,8 @@
 """Pages of long lists. A page begins after a key, not at a position, so that a write between two requests does not make
 the client miss or repeat entries.
 
-Two things are cached: the keys that a filter selects, and the JSON of each row. The latter helps because only a few of
-a thousand rows change when a server fails.
+Two things are cached: the keys that a filter selects, and the JSON of each row. Caching rows helps because only a few
+in a thousand change when a server fails.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ LIST_RESPONSES: dict[int | str, dict[str, Any]] = {
         "headers": {
             TOTAL_HEADER: {"description": "the number of entries on all pages", "schema": {"type": "integer"}},
             "Link": {"description": 'the next page, if there is one: <…>; rel="next"', "schema": {"type": "string"}},
-            "ETag": {"description": "sent back as If-None-Match, 304 if nothing changed", "schema": {"type": "string"}},
+            "ETag": {"description": "send it as If-None-Match to get 304 if unchanged", "schema": {"type": "string"}},
         }
     },
     **UNCHANGED,
@@ -54,7 +54,7 @@ class Page:
 
     limit: Annotated[int, Query(ge=1, le=MAX_LIMIT, description="entries per page")] = 100
     after: Annotated[str | None, Query(max_length=300, description="only entries after this key")] = None
-    skip: Annotated[int, Query(ge=0, le=2**31, description="leave out so many entries")] = 0
+    skip: Annotated[int, Query(ge=0, le=2**31, description="skip this many entries")] = 0
 
     def first(self, keys: Sequence[str]) -> int:
         """The index of the page's first entry in these sorted keys."""

@@ -143,7 +143,7 @@ async def read_promotions(node: ThisNode) -> tuple[Write, ...]:
 @router.add(
     "POST /replication/promotion",
     REPLICAS,
-    "Send the last promotion, and read the last that this node knows",
+    "Send the last promotion, and read this node's last promotion",
     audit=None,
 )
 async def exchange_promotion(request: Request, node: ThisNode) -> Promotion | None:
@@ -158,7 +158,9 @@ async def exchange_promotion(request: Request, node: ThisNode) -> Promotion | No
     return roles.promotion
 
 
-@router.add("POST /replication/nodes", REPLICAS, "Send the status of a replica, and read that of all nodes", audit=None)
+@router.add(
+    "POST /replication/nodes", REPLICAS, "Send a replica's status, and read the status of all nodes", audit=None
+)
 async def note_replica(request: Request, node: ThisNode) -> tuple[Member, ...]:
     """The first status in the list is this node's. From a replica's first message on, the check results of both nodes
     count for the health of servers."""
@@ -169,14 +171,15 @@ async def note_replica(request: Request, node: ThisNode) -> tuple[Member, ...]:
         raise Conflict(f"both nodes are named {node.place}: start the replica with another --place")
     is_listed = replica.name in node.config.nodes
     is_joining = replica.role is NodeRole.REPLICA and members.role is not NodeRole.REPLICA
-    # If a replica is ahead but not listed, this node has lost documents. It then must not write, not even to add the
-    # replica, until an operator has decided.
+    # If a replica is ahead but not listed, this node has lost documents. Until an operator has decided what to do, this
+    # node must not write, not even to add the replica.
     if is_joining and (is_listed or replica.revision <= await node.store.revision()):
         await join_with_replica(members, replica)
     own_status = members.this()
     others = sorted(members.others(), key=lambda member: member.name)
     members.note_sent(own_status.revision)
-    members.note(replica)  # only now, so that `others` still shows another process that may use the replica's name
+    # The replica is noted after `others` was read. So if another process uses the replica's name, `others` shows it.
+    members.note(replica)
     return own_status, *others
 
 

@@ -79,7 +79,8 @@ class Resource:
         patch = await bodies.read_json(request.http)
 
         def patched(stored: Document, config: Config) -> ParsedObject:
-            # With placeholders for the secrets of others, the result contains only secrets that the caller has sent.
+            # If the caller's teams do not own the object, its secrets are replaced with placeholders. So the result
+            # contains only secrets that the caller has sent.
             teams = request.caller.teams
             if teams and not is_owned(stored, teams, config):
                 stored = without_secrets(stored)

@@ -80,12 +80,12 @@ class V1Router(APIRouter):
         The caller must have one of the `roles`. That is checked before the body is read; which objects the caller may
         write is checked later, by `submit`. `body` describes the request body for OpenAPI.
 
-        Operators of teams may use what viewers may, and routes with `teams`. Such a route must limit them to what their
-        teams own, as `submit` does.
+        Operators of teams may use the routes that are open to viewers, and also the routes with `teams`. A route with
+        `teams` must limit these operators to what their teams own, as `submit` does.
 
-        A request is in the audit log if it may change something: if it is not a GET, and is closed to viewers. To
-        deviate from that, pass another dependency as `audit`, or None for the messages that nodes and agents exchange
-        all the time.
+        By default, requests are in the audit log if the route may change something, which means that it is not a GET
+        and is closed to viewers. To log them differently, pass another dependency as `audit`. To log nothing, pass
+        None; that is meant for the messages that nodes and agents exchange all the time.
         """
 
         async def require_role(caller: Caller) -> None:

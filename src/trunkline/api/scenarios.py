@@ -31,7 +31,7 @@ DryRun = Annotated[bool, Query(description="only check and return the objects; w
 ScenarioSetUp: type[BaseModel] = create_model(
     "ScenarioSetUp",
     __config__=ConfigDict(frozen=True),
-    __doc__="The objects of a scenario, the result of writing them, if they were written, and the steps left to do.",
+    __doc__="The objects of a scenario, the result of the write (unless it was a dry run), and the remaining steps.",
     documents=(Documents, ...),
     applied=(ApplyResult | None, None),
     next_steps=(tuple[str, ...], ()),

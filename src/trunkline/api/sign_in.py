@@ -1,4 +1,4 @@
-"""Routes for sign-in by OpenID Connect. Those outside /v1 need no token, because they lead to one."""
+"""Routes for sign-in by OpenID Connect. The routes outside /v1 need no token: they are how a user gets one."""
 
 from __future__ import annotations
 
@@ -73,7 +73,7 @@ class TerminalTicket(Part):
 
 
 class Confirmation(Part):
-    """The ticket of a terminal, and the code that it shows."""
+    """The ticket of a terminal, and the code that the terminal shows."""
 
     ticket: TicketText
     code: str = Field(max_length=100, repr=False, description="as the user has typed it")
@@ -86,7 +86,7 @@ def _with_body(model: type[Part]) -> dict[str, Any]:
 
 @public_router.get("", summary="The identity provider")
 async def read_offer(node: ThisNode) -> SignInOffer:
-    """Its name for the login page; empty if sign-in is off."""
+    """The provider's name for the login page; empty if sign-in is off."""
     settings = node.config.settings.sign_in
     if not settings.issuer:
         return SignInOffer("")
@@ -106,7 +106,7 @@ async def start_sign_in(request: Request, node: ThisNode) -> SignInStart:
 
 @public_router.post("/finish", summary="Exchange a provider's code for a token", openapi_extra=_with_body(Arrival))
 async def finish_sign_in(request: Request, node: ThisNode) -> SignedIn:
-    """Any node can finish a sign-in that another has begun. The secret is returned only once."""
+    """Any node can finish a sign-in that another node has begun. The secret is returned only once."""
     arrival = await _read(request, Arrival)
     settings = browser.settings_of(node.config)
     with recorded(request, SignInAttempt("sign-in")) as attempt:
@@ -187,7 +187,7 @@ async def _read(request: Request, model: type[P]) -> P:
 
 @asynccontextmanager
 async def _provider(request: Request, settings: SignIn) -> AsyncIterator[Provider]:
-    """A connection to the provider. Its faults become problems of the node."""
+    """Connects to the identity provider. Failures of the provider are reported as problems of the node."""
     state = request.app.state
     with state.sign_in_limits.connection():
         try:

@@ -15,13 +15,13 @@ WINDOW = 60.0
 """Seconds after which the counts begin again."""
 
 MAX_REQUESTS = 300
-"""Requests of one client in a window. An office behind one address counts as one client."""
+"""The most requests of one client in a window. An office behind one address counts as one client."""
 
 MAX_CLIENTS = 10_000
-"""Clients that are counted separately in a window. All further ones count as one."""
+"""The most clients that are counted separately in a window. All further clients share one count."""
 
 MAX_CONNECTIONS = 32
-"""Sign-ins that wait for the provider at the same time."""
+"""The most sign-ins that may wait for the provider at the same time."""
 
 
 class SignInLimits:

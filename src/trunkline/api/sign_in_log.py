@@ -1,4 +1,4 @@
-"""Every outcome of a sign-in passes through `record_sign_in`."""
+"""Logs sign-ins and sign-outs. Every outcome passes through `record_sign_in`."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ def record_sign_in(request: Request, attempt: SignInAttempt) -> None:
 
 @contextmanager
 def recorded(request: Request, attempt: SignInAttempt) -> Iterator[SignInAttempt]:
-    """Records the attempt when the block ends with an error or with a token."""
+    """Audits the attempt. At the end of the block, also logs it if it was refused, or has issued or removed a token."""
     with audited_request(request, "sign_out" if attempt.action == "sign-out" else "sign_in") as entry:
         try:
             yield attempt

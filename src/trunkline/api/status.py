@@ -48,8 +48,8 @@ async def read_status(node: ThisNode) -> NodeStatus:
 
 @router.add("GET /summary", VIEWERS, "The number of objects and health checks")
 async def read_summary(node: ThisNode) -> Summary:
-    """The number of objects in each section, the number of health checks, that number multiplied by the locations that
-    run them, and how many addresses, pools and access domains are enabled and available."""
+    """The number of objects in each section, and how many addresses, pools and access domains are enabled and
+    available. Health checks are counted twice: once each, and once for each location that runs them."""
     return await asyncio.to_thread(status.summary, node)
 
 
@@ -66,8 +66,8 @@ async def read_loads(
     address: Annotated[list[str] | None, Query(description="only this address", max_length=100)] = None,
     pool: Annotated[list[str] | None, Query(description="only this pool and its addresses", max_length=100)] = None,
 ) -> Loads:
-    """The queries of the last minute at this node and, in `total`, at all nodes. They are distributed among addresses
-    and pools as the current answers would distribute them. A query counts for the address that comes first in its
+    """The queries of the last minute at this node and, in `total`, at all nodes. The queries are divided among
+    addresses and pools according to the current answers. A query counts for the address that comes first in its
     answer. Without parameters, the response has all addresses and pools that get queries."""
     return await asyncio.to_thread(present_loads, node.queries, node.published, address or (), pool or ())
 

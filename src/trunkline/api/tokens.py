@@ -108,7 +108,7 @@ async def make_token(request: Writing) -> MadeToken:
 @router.add("DELETE /tokens/{name}", ADMINS, "Revoke a token", status_code=204, response_class=Response)
 async def end_token(request: Writing, name: str) -> None:
     """The token is invalid from now on. The name of a user who has signed in stands for all tokens of that user."""
-    with suppress(StoreUnreadable):  # the write reports it
+    with suppress(StoreUnreadable):  # if the store is unreadable, the write below reports that
         await catch_up(request.node)  # the user may have just signed in at another node
     await request.submit(revoke_token(name))
 

@@ -56,7 +56,7 @@ RecordType = Annotated[
 @router.add("GET /zones/{name:path}/delegation", VIEWERS, "Check the delegation of a zone", tags=["diagnostics"])
 async def read_delegation(node: ThisNode, name: str, lookup: LookupParameters) -> Delegation:
     """Queries the servers of the parent zone, and then each name server that the parent or the zone itself lists.
-    Without parameters, it queries like the watch: with the zone's `parent_server`, and the resolvers of the node."""
+    Without parameters, it uses the zone's `parent_server` and the node's resolvers, as the delegation watch does."""
     zone = hosted_zone(node.config, name_in_path(name))
     has_no_parameters = lookup == Lookup(destinations=lookup.destinations)
     if has_no_parameters:
@@ -83,8 +83,8 @@ async def read_parent_ds(node: ThisNode, name: str, lookup: LookupParameters) ->
 )
 async def post_move_check(request: Writing, name: str, lookup: LookupParameters) -> ParentDs:
     """Queries the servers of the parent zone and of the other provider, and returns the next step. The progress is
-    stored, so that each wait begins with the first check that finds the steps before it done. 422 if the zone has no
-    `move`."""
+    stored: each waiting period begins when a check first finds that the preceding steps are done. The status is 422 if
+    the zone has no `move`."""
     _require_owned_zone(request.node, request.caller, name)
     checked = await check_move(request.node, name_in_path(name), lookup, stores=True)
     if checked.change:
@@ -152,7 +152,7 @@ async def delete(request: Writing, name: RecordName, record_type: RecordType = N
 
 
 def _require_owned_zone(node: Node, caller: Principal, name: str) -> None:
-    """Refuses a team before other servers are queried for a zone that it may not change."""
+    """Refuses a caller whose teams do not own the zone. Call it before other servers are queried about the zone."""
     if zone := node.config.zones.get(name_in_path(name)):
         require_owned(caller, zone, node.config)
 

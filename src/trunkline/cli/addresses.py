@@ -48,7 +48,7 @@ Duration = Annotated[str | None, typer.Option("--for", help=f"End after {DURATIO
 
 
 def plan_overrides(client: Client, addresses: Iterable[str], state: str, reason: str, duration: str | None) -> Plan:
-    """What `put_overrides` would change. Raises the same errors as it does."""
+    """What `put_overrides` would change. Raises the same errors as `put_overrides`."""
     return client.plan(_checked_overrides(client, addresses, state, reason, duration))
 
 
@@ -66,7 +66,8 @@ def put_overrides(
     client: Client, addresses: Iterable[str], state: str, reason: str, duration: str | None, *, alert: bool = False
 ) -> ApplyResult:
     """Writes the overrides of these addresses in one revision. Raises NotFound if an address does not exist."""
-    _checked_overrides(client, addresses, state, reason, duration)  # only for its errors; its times are this machine's
+    # This call only validates. Its overrides are not used, because their times come from this machine's clock.
+    _checked_overrides(client, addresses, state, reason, duration)
     now = client.node_time()  # the client knows the node's time from the responses to the requests above
     overrides = (_override_document(name, state, reason, duration, now) for name in addresses)
     return client.apply([override.model_copy(update={"alert": alert}) for override in overrides], why=reason)
@@ -87,7 +88,7 @@ def _override_document(address: str, state: str, reason: str, duration: str | No
 
 def apply_feature(client: NodeClient, documents: Sequence[Document], reason: str, feature: str) -> ApplyResult:
     """Writes documents that a command has made. If the node does not know their section or a field, the error says
-    that it is too old for `feature`."""
+    that the node is too old for `feature`."""
     try:
         return client.apply(documents, why=reason)
     except DocumentError as error:
@@ -108,7 +109,7 @@ def delete_each(client: NodeClient, kind: str, names: Sequence[str], reason: str
             is_last = number == len(names)
             if is_last and not results:
                 raise
-    for earlier_result in results[:-1]:  # each has its own revision
+    for earlier_result in results[:-1]:  # each deletion has its own revision; the caller prints the last one
         print_harm(earlier_result.harm)
         print_undo(earlier_result)
     documents = tuple(document for result in results for document in result.documents)
@@ -143,7 +144,7 @@ def chosen_addresses(client: Client, names: Iterable[str] | None, pools: Iterabl
 
 
 def _names_meant_by(client: Client, text: str) -> Sequence[str]:
-    """The name of the address with this name, or else the names of all addresses with this endpoint."""
+    """The names of the addresses that `text` means: the address of that name, or else all with that endpoint."""
     try:
         name = full_key(client, "address", text)
     except DocumentError as error:
@@ -171,7 +172,7 @@ def require_address(client: Client, name: str) -> None:
     try:
         client.get("address", name)
     except NotFound:
-        with suppress(NotFound):  # if the name is that of a pool, a better error replaces this one
+        with suppress(NotFound):  # if a pool has this name, a better error is raised instead
             client.get("pool", name)
             remedy = f"write --pool {shell_word(name)} for all of its addresses"
             raise typer.BadParameter(f"{name} is a pool: {remedy}") from None

@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 R = TypeVar("R", bound="ApplyResult | Plan")
 
 Send = Callable[[Documents, int], R]
-"""Sends a number of documents to the node, to apply or to plan them, and returns the node's result."""
+"""Sends documents to the node, to apply or plan them, and returns its result. The `int` is the number of documents."""
 Parsed = tuple["ParsedDocument", ...]
 
 Prune = Annotated[
@@ -108,7 +108,7 @@ def _send_files(session: Session, paths: Sequence[Path], origin: str | None, sen
     objects to add file and line to warnings.
 
     Large JSON files are sent without validation. They are parsed only if the node reports a problem or a warning,
-    because the message needs file and line. Otherwise no parsed objects are returned for them.
+    because the message needs file and line. If the files were not parsed, the returned tuple of objects is empty.
     """
     from trunkline.cli.files import read_paths, reading_warnings  # slow to import
     from trunkline.cli.json_files import count_objects, unvalidated_sections

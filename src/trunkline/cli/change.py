@@ -81,7 +81,7 @@ def disable(
     """Disable an access domain, a pool or an address. Without its access domain, a name has the records of its zone.
 
     A disabled pool has no lines: with source_nearest, its clients get the pool on their next wider line.
-    While it is drained or down, they get the one on the line default. `trunkline explain` shows both.
+    If a pool is drained or down instead, they get the pool on the line default. `trunkline explain` shows both cases.
 
     For example: trunkline disable pool Mobile --reason 'new racks'
     """

@@ -40,7 +40,8 @@ def check_paths(
     config = Config.of(documents_of(parsed))
     documents = config.documents.values()
     problems, missing_records_warnings = _split_off_zones_without_records(config, check(config, known_lines))
-    # Only the first kind of problems that occurs is reported. No documents are stored, so all of them count as new.
+    # Only the first of these checks that finds problems is reported. `{}` stands for the stored documents: there are
+    # none, so all documents count as new.
     problems = texts_too_long(documents, {}) or refused_names(documents, {}) or problems
     if not problems:
         problems = [problem for group in config.contact_groups.values() for problem in check_channels(group)]

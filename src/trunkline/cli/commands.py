@@ -73,7 +73,7 @@ COMMANDS: Groups = {
 
 
 def all_groups(local: Groups) -> Groups:
-    """The commands that use a node's API, and in the same groups those of `local`, which need no node."""
+    """The commands that use a node's API, merged group by group with the commands of `local`, which need no node."""
     return {title: {**commands, **local.get(title, {})} for title, commands in COMMANDS.items()}
 
 

@@ -1,7 +1,8 @@
 """Passes completions to the shell as plain text, so that the name of an object cannot run a command in that shell.
 
 The completion scripts are Typer's. Bash inserts a completion into the command line unchanged, Zsh runs it as code, and
-Fish quotes it. Typer's own responses are not used: the one for Zsh would evaluate names, and all are slow to start.
+Fish quotes it. Typer's own responses to these scripts are not used: its response for Zsh would evaluate names as code,
+and all its responses are slow to start.
 """
 
 from __future__ import annotations
@@ -64,7 +65,7 @@ def respond(commands: Mapping[str, Entry], create_cli: Callable[[], typer.Typer]
     elif shell == "zsh":
         print(_zsh_code(lines))
     elif os.environ.get("_TYPER_COMPLETE_FISH_ACTION") == "is-args":
-        sys.exit(0 if lines else 1)  # after a failure, Fish offers files
+        sys.exit(0 if lines else 1)  # if the exit code is 1, Fish offers file names
     else:
         print("\n".join(lines))
 

@@ -55,17 +55,17 @@ def drain(
     repeat: Repeats = None,
     time_zone: TimeZone = None,
     dry_run: DryRun = False,
-    wait: Annotated[bool, typer.Option("--wait", help="Return when they have expired from all caches.")] = False,
-    alert: Annotated[bool, typer.Option("--alert", help="Send alerts about them during the drain.")] = False,
+    wait: Annotated[bool, typer.Option("--wait", help="Wait until the addresses expire from all caches.")] = False,
+    alert: Annotated[bool, typer.Option("--alert", help="Send alerts about the addresses while drained.")] = False,
     yes: Yes = False,
 ) -> None:
     """Take addresses out of the answers, now or later. Shows where their clients go, and when work can begin.
 
     It needs a --reason, and causes no alert unless access domains are left without a working server.
-    `trunkline undrain` puts them back.
+    `trunkline undrain` puts the addresses back.
 
     A drained pool keeps its lines: with source_nearest, its clients get the pool on the line default.
-    While it is disabled, they get the one on their next wider line. `trunkline explain` shows both.
+    If a pool is disabled instead, they get the pool on their next wider line. `trunkline explain` shows both cases.
 
     For example: trunkline drain server-mobile --reason 'new disks' --for 2h --wait
     """
@@ -140,12 +140,12 @@ def _render_preview(preview: DrainPreview, schedule: Maintenance | None) -> Outp
 
 
 def _print_drains(session: Session, names: Sequence[str], *, wait: bool, is_single_address: bool) -> None:
-    """Prints when the addresses expire from caches, and how to put them back. With `wait`, waits for that first."""
+    """Prints when the addresses expire from caches, and how to put them back. With `wait`, first awaits the expiry."""
     way_back = f"to end the drain: trunkline undrain {shell_arguments(*names)}"
     drains = _drains(session.client, names)
     clock_offset = session.client.node_time() - time.time()
     if wait:
-        print_error(way_back)  # the wait may fail, or be interrupted
+        print_error(way_back)  # printed before the wait too, because the wait may fail or be interrupted
     while wait:
         remaining = _drained_at(drains) - time.time() - clock_offset
         if remaining <= 0:

@@ -77,7 +77,7 @@ class Report:
 
 @dataclass(frozen=True, slots=True)
 class Situation:
-    """A momentary state of the affected access domains: those that can answer with the server of the drill."""
+    """The state of the affected access domains at one moment. Affected are those that can answer with the server."""
 
     available: frozenset[str]
     """The names of all available addresses."""
@@ -104,8 +104,8 @@ def drill(
 ) -> None:
     """Test a failover: take a server out of service for a while, and show who moves where, and how fast.
 
-    The server returns at the end, with Ctrl-C, and even if this command is killed. If another server of the same names
-    fails meanwhile, it returns at once, and the exit code is 11.
+    The server returns to service at the end or with Ctrl-C, and even if this command is killed. If another server of
+    the same access domains fails meanwhile, the drill ends at once with exit code 11.
 
     For example: trunkline drill server-mobile --for 2m
     """
@@ -262,7 +262,10 @@ def refusal(server: str, situation: Situation, minimum: int) -> str | None:
 
 
 def failed_since(server: str, before: Situation, now: Situation) -> list[str]:
-    """The other addresses of the affected access domains that have failed since `before`. Any aborts the drill."""
+    """The other addresses of the affected access domains that have failed since `before`.
+
+    The drill is aborted if there is any such address.
+    """
     other_addresses = {name for addresses in before.addresses.values() for name in addresses if name != server}
     return sorted((other_addresses & before.available) - now.available)
 

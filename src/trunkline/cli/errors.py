@@ -93,7 +93,10 @@ def escape(text: str) -> str:
 
 
 def escape_quoted(text: str) -> str:
-    """Writes the control characters in JSON or YAML as escape sequences. In double quotes, these keep the value."""
+    """Writes the control characters in JSON or YAML as escape sequences.
+
+    A string in double quotes has the same value afterwards.
+    """
     return _TERMINAL_CONTROLS.sub(lambda control: f"\\u{ord(control[0]):04x}", text)
 
 

@@ -22,7 +22,7 @@ PAGE = 1000
 """The number of log entries that one request fetches."""
 
 MAX_ENTRIES = 10_000
-"""The most log entries that are read in order to group access domains whose answers changed alike."""
+"""The most log entries to read when grouping the access domains whose answers changed in the same way."""
 
 MAX_NAMED = 3
 """The most objects that one event names."""
@@ -51,8 +51,11 @@ def events(
 
 
 def _read(session: Session, limit: int, **filters: Any) -> Iterator[Event]:
-    """The newest entries of each log. The logs are read from consequences to causes, so that events with the same time
-    are in the right order in a list with the newest first."""
+    """The newest entries of each log.
+
+    The logs are read in the order from consequences (alerts) to causes (history). The list shows the newest event
+    first, so among events with the same time, a consequence must come before its cause.
+    """
     client = session.client
     for alert in client.log("alerts", limit=limit, **filters):
         yield Event("alerts", alert.at, alert, _alert(alert))

@@ -52,7 +52,7 @@ Lines = Annotated[list[str] | None, typer.Option("--line", help="All addresses t
 
 Cuts = Annotated[
     list[str] | None,
-    typer.Option("--cut", metavar="ADDRESS:LINE", help="This address, only at the locations on that line."),
+    typer.Option("--cut", metavar="ADDRESS:LINE", help="This address fails only for locations on that line."),
 ]
 
 

@@ -68,7 +68,8 @@ def _field(name: str, value: Json) -> str:
         return f"{name}: {value}\n"
     if name in RECORD_FIELDS and value:
         return "".join([f"{name}:\n", *map(_record_set, value)])
-    # Lists and dicts are not hashable, so the key for the cache is bytes. Version 2 gives equal values equal bytes.
+    # Lists and dicts are not hashable, so the key for the cache is bytes.
+    # With version 2 of the marshal format, equal values always have equal bytes.
     marshalled = marshal.dumps((name, value), 2)
     if len(marshalled) < MAX_CACHED_FIELD:
         return _marshalled_field(marshalled)
@@ -148,7 +149,11 @@ def _inline_text(value: str) -> str:
 
 
 def body_to_yaml(body: Json) -> str:
-    """One document as YAML. Only zones with records use the faster `_field`, because it shortens references."""
+    """One document as YAML.
+
+    `_field` is faster, but it also shortens references, which is not wanted here. So it is used only for zones with
+    records.
+    """
     if not any(body.get(name) for name in RECORD_FIELDS):
         return to_yaml(body)
     return "".join(_field(name, value).replace("\n  ", "\n") for name, value in body.items())

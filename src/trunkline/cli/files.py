@@ -84,7 +84,7 @@ def documents_of(parsed: Iterable[ParsedDocument]) -> list[Document]:
 
 
 def with_source_lines(problems: Iterable[Problem], parsed: Iterable[ParsedDocument]) -> list[Problem]:
-    """Replaces the place of each problem, such as "pool mobile", with the file and line of that document."""
+    """Sets the `place` of each problem to the file and line of its document, instead of a title like "pool mobile"."""
     problems = list(problems)
     if not problems:  # usually there are none; then do not build the index, which may be large
         return []
@@ -145,9 +145,9 @@ def _has_soa(path: Path) -> bool:
 def _zone_files(files: Sequence[Path], named_paths: set[Path], origin: str | None) -> list[Path]:
     """The zone files among these files.
 
-    With `--origin` there must be exactly one zone file, and it can have any name. If no file ends in .zone, it is
-    sought among `named_paths`, the arguments of the command. An argument with a YAML or JSON suffix is used only if
-    there is no other.
+    With `--origin` there must be exactly one zone file, and it can have any name. If no file ends in .zone, the zone
+    file is sought among `named_paths`, the arguments of the command. An argument with a YAML or JSON suffix counts as
+    the zone file only if no argument has another suffix.
     """
     zone_files = [path for path in files if path.suffix == ZONE_SUFFIX]
     if not origin:
@@ -170,7 +170,8 @@ def _read_yaml(files: Iterable[Path], problems: list[Problem]) -> tuple[ParsedDo
             continue
         name = name_of(path)
         warnings += guess_warning(decoded, name)
-        # JSON is YAML except for tabs between its tokens; its strings cannot contain tabs (RFC 8259, section 7).
+        # JSON is valid YAML, except that it allows tabs between tokens. Replacing all tabs is safe, because JSON
+        # strings cannot contain literal tabs (RFC 8259, section 7).
         content = decoded.text.replace("\t", " ") if name.endswith(".json") else decoded.text
         if _looks_like_zone_file(content):
             misnamed_zone_files.append(name)
@@ -222,7 +223,7 @@ def _with_warnings(parsed: tuple[ParsedDocument, ...], warnings: Sequence[Proble
 
 
 def _duplicates(parsed: Iterable[ParsedDocument]) -> Iterator[Problem]:
-    """Yields a problem for each zone that is in a zone file and in another file.
+    """Yields a problem for each zone that is defined both in a zone file and in another file.
 
     Duplicates among YAML files do not get this far: `read_texts` has already refused them.
     """

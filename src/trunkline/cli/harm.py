@@ -31,9 +31,11 @@ Yes = Annotated[
 def confirm_harm(make_plan: Callable[[], Plan], *, yes: bool) -> Harm | None:
     """On a terminal, plans the change, and asks for confirmation if it does harm. Returns the confirmed harm.
 
-    Ends the command if the user does not agree. A change that cannot be planned is left to the write, which either
-    works without a plan, or fails with a better message. The user may take long to answer, so the change is planned
-    again afterwards, and different harm needs a new confirmation.
+    Ends the command if the user does not agree. If the change cannot be planned, nothing is asked: the write then
+    either succeeds, or fails with a better message.
+
+    The user may take long to answer, so the change is planned again after the answer. If the harm is different then,
+    the user must confirm again.
     """
     if yes or not _is_interactive():
         return None
@@ -66,7 +68,7 @@ def _ask(harm: Harm) -> None:
 
 
 def _has_same_size(harm: Harm, other: Harm | None) -> bool:
-    """Whether both have the same confirmation, and the same number of names with each effect."""
+    """Whether both harms need the same confirmation text, and have the same number of names with each effect."""
     if other is None or other.confirmation != harm.confirmation:
         return False
     counts = {group.effect: group.count for group in harm.groups}

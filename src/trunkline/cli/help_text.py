@@ -1,4 +1,4 @@
-"""The text of `--help`, and the names of values that it shares with the reference."""
+"""The text of `--help`, and the placeholders for values, such as FILE. The reference uses the same placeholders."""
 
 from __future__ import annotations
 
@@ -46,8 +46,8 @@ _PARAMETERS_BY_VALUE = {
 }
 
 VALUE_NAMES = {name: value for value, names in _PARAMETERS_BY_VALUE.items() for name in names.split()}
-"""The word that stands for the value of each option or argument. It is listed only for those that have no `metavar`,
-and whose own name would be a poor word for the value."""
+"""The word that stands for the value of each option or argument. A parameter is listed only if it has no `metavar`,
+and its own name would be a poor word for the value."""
 
 
 def help_text(command: Any, context: Any) -> str:
@@ -136,7 +136,10 @@ def choices_of(parameter: Any) -> list[str]:
 
 
 def meaning_of(parameter: Any, quote: str = "") -> str:
-    """The help of a parameter, with its values, default and environment variable. These are enclosed in `quote`."""
+    """The help of a parameter, with its values, default and environment variable.
+
+    Each choice, the default and the variable are enclosed in `quote`.
+    """
     meaning: str = parameter.help or ""
     choices = choices_of(parameter)
     if choices and "|" not in value_name(parameter):

@@ -24,8 +24,8 @@ CAN_BE_DISABLED = ("access_domain", "pool", "address")
 """The kinds that have the field `enabled`."""
 
 NAMED_KINDS = tuple(kind for kind in SECTION_OF if kind not in (*OPERATIONS, "settings", "team"))
-"""The kinds that a name alone finds. Overrides and the like use their address's name, settings have none, and a team is
-often named like its pools."""
+"""The kinds that are searched if the user gives a name without a kind. The others are left out: overrides and the like
+have the name of their address, settings have no name, and a team is often named like its pools."""
 
 _SPELLINGS = {
     **{kind: kind for kind in SECTION_OF},
@@ -40,7 +40,7 @@ _SPELLINGS = {
 """The kind for each word that users may type, such as `pool`, `pools` or `domain`."""
 
 LIKE_ENDPOINT = re.compile("[.:]")
-"""Matches text that may be an endpoint, and not the name of an address. Every endpoint contains a dot or a colon."""
+"""Matches text that may be an endpoint instead of an address's name. Every endpoint contains a dot or a colon."""
 
 _ANY_THAT_CAN_BE_DISABLED = "access_domain, pool or address"
 _KINDS = "|".join([_ANY_THAT_CAN_BE_DISABLED, *SECTION_OF]).replace("_", "[_ ]")
@@ -147,7 +147,10 @@ def with_suggestion(client: Client, error: NotFound) -> NotFound:
 
 
 def _existing_keys(client: Client, kind: str, key: str) -> Iterator[str]:
-    """Yields the keys of the node's documents that `key` may mean. Without a type, it may mean an A and an AAAA."""
+    """Yields the keys of the node's documents that `key` may mean.
+
+    The name of an access domain without a type may mean two of them: the one of type A and the one of type AAAA.
+    """
     lacks_type = kind == "access_domain" and "/" not in key
     candidates = [f"{key}/{type_}" for type_ in ACCESS_DOMAIN_TYPES] if lacks_type else [key]
     for candidate in candidates:

@@ -31,7 +31,7 @@ def suggest_undo(session: Session) -> None:
 
 
 def _last_change(client: Client) -> HistoryEntry:
-    """The newest write of a user that can be undone, which excludes tokens."""
+    """The newest write that a user has made and that can be undone. Changes of tokens cannot be undone."""
     before = None
     for _ in range(MAX_PAGES):
         writes = client.history(limit=PAGE, before=before, changes=MAX_NAMED)

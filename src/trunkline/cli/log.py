@@ -42,7 +42,7 @@ def history(
     before: Annotated[int | None, typer.Option("--before", min=1, help="Only before this revision.")] = None,
     since: Since = None,
     until: Until = None,
-    by: Annotated[str | None, typer.Option("--by", help="Only writes with this token, by its name.")] = None,
+    by: Annotated[str | None, typer.Option("--by", help="Only writes by the token of this name.")] = None,
 ) -> None:
     """Show who changed what, when and why, newest first.
 

@@ -18,7 +18,7 @@ from trunkline.errors import NotFound, TrunklineError, Unauthorized
 from trunkline.reasons.reason import Reason
 
 POLL_INTERVAL = 2.0
-"""Seconds between two requests for whether the code has been confirmed."""
+"""Seconds between two requests that ask whether the code has been confirmed."""
 
 MAX_CLIENT_LENGTH = 100
 
@@ -34,7 +34,7 @@ def login(session: Session) -> None:
     secret = secrets.token_urlsafe(24)
     try:
         invitation = client.invite_terminal(hashlib.sha256(secret.encode()).hexdigest(), _user_and_machine())
-    except NotFound:  # also from a node that is too old for sign-in
+    except NotFound:  # sign-in is off, or the node is too old for it
         raise NotFound(Reason("sign_in_off")) from None
     print_error(f"open {invitation.url}")
     print_error(f"and type the code {invitation.code} on that page; waiting ...")

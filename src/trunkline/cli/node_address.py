@@ -70,7 +70,7 @@ class NodeAddress:
 
 
 def find_node(context: typer.Context, url: str, state: Path) -> NodeAddress:
-    """The node to use: the first of `--url`, TRUNKLINE_URL, the node of the state folder, and the default URL."""
+    """The node to use. In order of priority: `--url`, TRUNKLINE_URL, the node of the state folder, the default URL."""
     source = context.get_parameter_source("url")
     if source and source.name in URL_ORIGINS:
         origin = f"{URL_ORIGINS[source.name]} to use the node of the state folder"

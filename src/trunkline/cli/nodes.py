@@ -47,8 +47,8 @@ def promote(
 ) -> None:
     """Make a replica the primary: it decides about writes, and the other nodes follow it.
 
-    If the primary is gone, run the command on the replica itself: it first takes the writes that other nodes have. A
-    primary with an old backup takes their newer configuration, or keeps its own with --force.
+    If the primary is gone, run the command on the replica itself: it first copies the writes that other nodes have. A
+    primary restored from an old backup takes their newer configuration; with --force, it keeps its own.
 
     For example: trunkline promote ns2
     """

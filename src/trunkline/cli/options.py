@@ -35,7 +35,7 @@ Origin = Annotated[
     str | None,
     typer.Option(
         "--origin",
-        help="Zone of the one zone file, which may then have any name; default: the file name without .zone.",
+        help="Zone of the only zone file, which can then have any name; default: the file name without .zone.",
     ),
 ]
 

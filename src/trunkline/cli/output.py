@@ -126,7 +126,10 @@ def time_column(title: str) -> str:
 
 
 def time_cell(seconds: float | None) -> str:
-    """A time below a `time_column`. It has its own zone only if that differs, because of daylight saving time."""
+    """A time for a column whose heading comes from `time_column`.
+
+    The time zone is added only if it differs from the zone in the heading, as happens with daylight saving time.
+    """
     return format_time(seconds).removesuffix(f" {_zone_at(time.time())}")
 
 

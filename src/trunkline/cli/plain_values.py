@@ -1,4 +1,7 @@
-"""Spares most commands the import of Pydantic, with which Typer converts even texts and missing values."""
+"""Lets most commands start without importing Pydantic.
+
+Typer would use Pydantic to convert every parameter, even plain texts and missing values.
+"""
 
 from __future__ import annotations
 
@@ -8,7 +11,7 @@ from typing import Any
 
 
 class PlainValues:
-    """Stands in for Typer's converter of a parameter, and calls it only for values that need a check."""
+    """Replaces Typer's converter of a parameter. Typer's converter is called only for values that need a check."""
 
     def coerce(self, value: Any, param: Any, ctx: Any) -> Any:
         """The value as the command gets it. Raises a usage error. Typer defines the names of this interface."""

@@ -1,4 +1,4 @@
-"""The tokens that `trunkline login` has got: one private file for each URL, so a token is sent only to its own node."""
+"""The tokens from `trunkline login`. Each URL has its own private file, so a token is sent only to its own node."""
 
 from __future__ import annotations
 

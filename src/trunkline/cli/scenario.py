@@ -23,8 +23,8 @@ from trunkline.scenarios.scenario import Scenario, schema_of
 
 ABOUT = """Create all objects of a common set-up with one command.
 
-The result is ordinary objects, which can be changed like any others. Without a name and addresses it is an example
-with loopback addresses.
+The result is ordinary objects, which can be changed like any others. Without a name and addresses, the command
+creates an example with loopback addresses.
 """
 
 DryRun = Annotated[bool, typer.Option("--dry-run", help="Only print the objects, as YAML for `trunkline apply`.")]
@@ -117,7 +117,8 @@ def _as_typed(member: Any) -> str:
 def _read(value: Any, schema: Mapping[str, Any]) -> Json:
     """The value of an option for the API.
 
-    Members of a list are separated by commas, or the option is repeated. In a list of lists, each option is one list.
+    For a list, the user separates the members with commas, or repeats the option. For a list of lists, each use of the
+    option gives one inner list.
     """
     if schema["type"] != "array":
         return value

@@ -31,7 +31,7 @@ At = Annotated[str | None, typer.Option("--at", help=f"Start later, with --for: 
 Repeats = Annotated[Repeat | None, typer.Option("--repeat", help="Start again at the time of day of --at.")]
 TimeZone = Annotated[
     str | None,
-    typer.Option("--time-zone", help="Of --at and --repeat, such as Asia/Shanghai; default: that of this machine."),
+    typer.Option("--time-zone", help="Time zone of --at and --repeat, such as Asia/Shanghai; default: local time."),
 ]
 
 

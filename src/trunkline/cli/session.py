@@ -105,7 +105,7 @@ class Session:
 
 Command = Callable[..., None]
 """`command(session, …)`: the parameters after the session are the command's own arguments and options. Typer, the
-library for the command line, creates these from the function's signature."""
+library for the command line, derives them from the function's signature."""
 
 
 def print_json(result: object, json_of: Callable[[Any], Json] | None = None) -> None:
@@ -140,8 +140,8 @@ def create_group(
 def add_command(app: typer.Typer, command: Command, name: str, *, hidden: bool = False) -> None:
     """Adds `command(session, …)` to an app.
 
-    The added command also has the shared options, such as `--url`. It opens a session from these, passes the session to
-    `command`, and turns errors into exit codes.
+    The added command also has the shared options, such as `--url`. It opens a session with these options, passes the
+    session to `command`, and turns errors into exit codes.
     """
     _session, *command_parameters = inspect.signature(command, eval_str=True).parameters.values()
     shared_parameters = inspect.signature(_open_session, eval_str=True).parameters
@@ -176,7 +176,7 @@ def _open_session(
     state: State = node_address.DEFAULT_STATE,
 ) -> Iterator[Session]:
     """Connects to the node. The parameters of this function are the options of every command."""
-    # Imported here, so that `--help` does not load them.
+    # These modules are imported late, so that `--help` does not load them.
     from trunkline.cli.kinds import with_suggestion
     from trunkline.cli.node_client import NodeClient, with_origin
 

@@ -33,7 +33,8 @@ def silence(
 ) -> None:
     """Stop the alerts about a known failure of addresses for a time. Answers do not change.
 
-    An outage, or a failing server that users get, still causes an alert. So does a failure that outlasts the silence.
+    An outage, or a failing server that is in answers, still causes an alert. So does a failure that outlasts the
+    silence.
 
     For example: trunkline silence server-mobile --reason 'the carrier is on it' --for 4h
     """

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from trunkline.results.status import NodeStatus
 
 MAX_LINES = 10
-"""The most lines that are printed without `--all`, unless the critical problems need more."""
+"""The most lines of output without `--all`, unless the critical problems need more."""
 
 MAX_PROBLEMS = 1000
 """The most problems that are fetched."""

@@ -74,7 +74,7 @@ def _addresses(rows: Iterable[AddressStatus]) -> RenderableType:
 
 
 def _address_health(address: AddressStatus) -> str:
-    """The health, or a word for what matters more."""
+    """The health of an address, or else "flapping", "overloaded" or "unchecked" if that state matters more."""
     if address.flapping:
         return "flapping"
     if address.overload and address.health in ("ok", "ok_no_monitor"):

@@ -20,7 +20,7 @@ from trunkline.results.security import Holder, TokenInfo
 ROLES = (
     "What it permits. viewer: read everything except contact groups; operator: also write all objects except "
     "settings and contact groups, change the line table, release the brake; agent: fetch the checks of a location and "
-    "report results; replica: follow this node as another one; admin: everything."
+    "report results; replica: let another node follow this one; admin: everything."
 )
 
 Name = Annotated[str, typer.Argument(help="Who or what it is for; shown in the history.")]
@@ -44,9 +44,12 @@ def create(
     For example: trunkline token create alice --role operator --expires 90d
     """
     expires_at = None if expires is None else time.time() + read_duration(expires)
-    default_role = Role.OPERATOR if teams else Role.ADMIN
     if location:
         default_role = Role.AGENT
+    elif teams:
+        default_role = Role.OPERATOR
+    else:
+        default_role = Role.ADMIN
     token = session.client.create_token(
         name, expires=expires_at, role=role or default_role, location=location, teams=teams or ()
     )
