@@ -214,8 +214,8 @@ impl Rings {
     }
 
     /// Tries to become the process that uses the rings, and continues where the previous process stopped. The turn
-    /// lasts until the rings are dropped. Returns false if another process still has its turn; `has_successor` is then
-    /// true there.
+    /// lasts until the rings are dropped. Returns false if another process still has its turn. In that
+    /// process, `has_successor` then returns true.
     pub fn take_turn(&mut self) -> bool {
         if !self.queue.set_lock(libc::F_WRLCK, USER_LOCK_BYTE) {
             self.queue.set_lock(libc::F_RDLCK, SUCCESSOR_LOCK_BYTE);
@@ -285,7 +285,7 @@ impl Rings {
         }
     }
 
-    /// Hands the frames to send and the free ones to the kernel.
+    /// Hands the outgoing frames and the free frames to the kernel.
     pub fn flush(&mut self) {
         // The order matters if the process is killed between these calls: some frames are then lost, but none
         // is in two rings.
@@ -310,7 +310,7 @@ impl Rings {
         }
     }
 
-    /// The number of frames to send that the kernel has not taken yet.
+    /// The number of outgoing frames that the kernel has not taken yet.
     #[inline]
     pub fn unsent(&self) -> u32 {
         self.outgoing.next.wrapping_sub(self.outgoing.consumed())

@@ -44,7 +44,7 @@ from trunkline.runtime.logs import log, set_up_logs
 from trunkline.runtime.threads import in_daemon_thread
 
 LONG_POLL_TIMEOUT = 25.0
-"""Seconds for which the node may hold a request for assignments until they change."""
+"""Maximum seconds for which the node delays its response while it waits for the assignments to change."""
 
 REQUEST_TIMEOUT = 5.0
 """Seconds that the node may take for any other request."""
@@ -53,8 +53,8 @@ REPORT_INTERVAL = 0.1
 """Seconds between two messages with reports. All reports that arise in between are sent together."""
 
 MIN_ASSIGNMENT_GAP = 0.5
-"""Minimum seconds between two requests for assignments while hosts are assigned. Their IP addresses may change all the
-time, and each change would otherwise cause a request at once."""
+"""Minimum seconds between two requests for assignments, if the agent looks up host names. The IP addresses of the hosts
+may change all the time, and each change would otherwise cause a request at once."""
 
 RETRY_DELAY = 1.0
 """Seconds between attempts while the node cannot be reached."""
@@ -107,7 +107,7 @@ async def _run(
 
 
 class Agent:
-    """The loops of one location. One node assigns the checks; if it cannot be reached, the next node does."""
+    """The loops of one location. One node assigns the checks; if it is unreachable, the next node takes over."""
 
     def __init__(
         self,
@@ -187,7 +187,8 @@ class Agent:
         for node in self._nodes:
             node.outbox.with_reasons = bool(body.get("reasons"))  # older nodes refuse reports with this field
         assignments, warnings = decode_assignments(body)
-        # The node's reports fill in what this agent does not know, as after a restart. Its own tallies take precedence.
+        # The node sends the last reports of this location. They fill in the tallies that this agent lacks, for example
+        # after a restart. The agent's own tallies take precedence.
         self._scheduler.load({**previous_tallies(body, time.time()), **self._scheduler.tallies})
         for warning in warnings:
             log.warning(warning)
@@ -267,8 +268,10 @@ class Outbox:
         return hosts, [LookupReport.of(self._lookups[host], now).model_dump() for host in hosts]
 
     def take(self, now: float) -> tuple[list[Task], list[dict[str, Any]]]:
-        """Takes as many unsent tasks as fit into one message. Returns these tasks, and those of their reports that have
-        not expired at `now`."""
+        """Takes as many unsent tasks as fit into one message. Returns these tasks and their reports.
+
+        Reports that have expired at `now` are left out.
+        """
         tasks = list(islice(self._unsent, MAX_REPORTS))
         self._unsent.difference_update(tasks)
         if not (self._unsent or self._unsent_hosts):

@@ -62,8 +62,10 @@ def scheme_of(url: str) -> str:
 
 
 def may_read_files(url: str) -> bool:
-    """Whether Apprise might read a file of the node to send to this URL, such as a template. It is true for all
-    services that are not known to be free of that."""
+    """Whether Apprise might read a file on the node, such as a template, when it sends to this URL.
+
+    The result is true for every service that is not in SCHEMES_WITHOUT_FILES.
+    """
     return scheme_of(url) not in SCHEMES_WITHOUT_FILES or _FILE_PARAMETER.search(unquote(unquote(url))) is not None
 
 

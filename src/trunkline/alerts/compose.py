@@ -54,7 +54,7 @@ class Situation:
     config: Config = field(default_factory=Config)
     availability: Availability = field(default_factory=Availability)
     effects: Callable[[Collection[str]], Mapping[str, Reason]] = lambda addresses: {}
-    """Returns what clients get instead, for those of the addresses that fail."""
+    """For each of the given addresses that fails, returns what clients get instead."""
     overloads: Callable[[], Sequence[Overload]] = tuple
     """Returns the loads of the addresses that are above their capacity."""
     is_reached: Callable[[str, str], bool] = lambda address, line: True
@@ -124,7 +124,7 @@ def _alert(change: StatusChange, users: Users, impacts: _Impacts, config: Config
 
 
 def _causing_addresses(change: StatusChange, events: Events, config: Config) -> tuple[str, ...]:
-    """For a pool: its addresses that failed at the same time as the pool did, or recovered at the same time."""
+    """For the change of a pool: the pool's addresses that failed together with it, or recovered together with it."""
     is_problem = change.event in BAD
     changed_members = [name for name in _members(change, config) if ("address", name) in events]
     return tuple(name for name in changed_members if (events["address", name] in BAD) == is_problem)
@@ -145,8 +145,10 @@ def _addresses(change: StatusChange, config: Config) -> list[str]:
 
 
 class _Impacts:
-    """Determines what simultaneous changes mean for clients. Thousands of them may concern the same access domains, so
-    what they have in common is computed once."""
+    """Determines what simultaneous changes mean for clients.
+
+    Thousands of changes may concern the same access domains, so results that the changes share are computed once.
+    """
 
     def __init__(self, changes: Sequence[StatusChange], situation: Situation) -> None:
         self.events: Events = {change.subject: change.event for change in changes}
@@ -178,7 +180,9 @@ class _Impacts:
         return Impact(domains_without_server, common_effect, loads)
 
     def reaches_users(self, change: StatusChange) -> bool:
-        """Whether users still get a server that has failed in part, for some lines, or while it is forced up.
+        """Whether users still get a server although it has failed.
+
+        This concerns a server that stays in use: it has failed only in part or only for some lines, or it is forced up.
 
         A complete failure is judged by `Impact.without_server`, so that its alert does not wait for the whole list of
         problems.
@@ -193,7 +197,7 @@ class _Impacts:
         return self._situation.critical_addresses()
 
     def _moved(self, change: StatusChange, users: Users) -> tuple[Reason, ...]:
-        """The sentence about the queries that the failed addresses had, if they had any."""
+        """The sentence that says what became of the queries of the failed addresses; empty if they had no queries."""
         failed = [name for name in self._failed_addresses(change) if name in self._loads.usual]
         if not failed:
             return ()
@@ -209,21 +213,24 @@ class _Impacts:
         return self._situation.moved_load({name for change in failures for name in self._failed_addresses(change)})
 
     def _failed_addresses(self, change: StatusChange) -> list[str]:
-        """The addresses of a change that are not available for all or some lines."""
+        """The addresses of a change that are unavailable, either on all lines or on some lines."""
         statuses = self._situation.availability.addresses
         names = [name for name in _addresses(change, self._situation.config) if name in statuses]
         return [name for name in names if statuses[name].is_split or not statuses[name].available]
 
     @cached_property
     def _effects(self) -> Mapping[str, Reason]:
-        """What clients get instead, for the addresses that the failures are about."""
+        """For the addresses that the failures are about: what clients get in place of each address."""
         failures = (change for change in self._changes if change.event in BAD)
         names = {name for change in failures for name in _addresses(change, self._situation.config)}
         return self._situation.effects(names)
 
     def _find_missed_pools(self, settings: SteeringSettings, is_problem: bool) -> frozenset[str]:
-        """For failures: the pools for lack of which clients get the fallback now. For recoveries: the pools for lack of
-        which they got it until now."""
+        """The pools whose unavailability makes clients get the fallback.
+
+        With `is_problem`, these are the pools that are missed now. For a recovery, they are the pools that were missed
+        until now.
+        """
         config = self._situation.config
         statuses = self._situation.availability.pools
         names = [ref.pool for ref in settings.pools if ref.pool in statuses]
@@ -251,8 +258,10 @@ def _overloads(users: Users, situation: Situation) -> tuple[Reason, ...]:
 
 
 def _unconfirmed_lines(change: StatusChange, situation: Situation) -> tuple[str, ...]:
-    """The lines on which the subject counts as up again although no location on them has reached it. That happens when
-    the locations that saw it down stop counting, for example because they went silent."""
+    """The lines on which the subject counts as up again, although no location on these lines has reached the subject.
+
+    That happens when the locations that reported the failure no longer count, for example because they went silent.
+    """
     if change.before is None:
         return ()
     addresses = _addresses(change, situation.config)

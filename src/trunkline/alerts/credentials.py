@@ -24,8 +24,7 @@ _REPLACEMENT_CHARACTER = "\ufffd"
 
 
 def misread_credentials(url: str, plugin: Any) -> Reason | None:
-    """If a user name or password has special characters that Apprise would misread, the advice to escape them.
-    Otherwise None.
+    """The advice to escape special characters, if Apprise would misread the user name or password. Otherwise None.
 
     Without escapes, Apprise would use a part of the password, or connect to another host, and report no error.
     `plugin` is Apprise's plugin for this URL, or None if Apprise does not accept the URL.
@@ -66,8 +65,10 @@ def _lost_end_of_password(authority: str, after_authority: str, plugin: Any) -> 
 
 
 def _misread_before_host(authority: str, plugin: Any) -> str:
-    """If Apprise misreads the credentials in USER:PASSWORD@HOST: the user and password without their valid escapes, in
-    which the caller looks for special characters. Otherwise an empty string."""
+    """The user and password of USER:PASSWORD@HOST if Apprise misreads them; otherwise an empty string.
+
+    Valid escapes are removed from the result, because the caller searches it for special characters.
+    """
     credentials, _, _ = authority.rpartition("@")
     user, _, password = credentials.partition(":")
     parsed_password = getattr(plugin, "password", None)

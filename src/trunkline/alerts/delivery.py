@@ -60,7 +60,8 @@ class Delivery:
         self._monotonic = monotonic
         self._pace = Pace()
         self._outboxes: dict[str, Outbox] = {}
-        """The outboxes by destination: the URL, or a text that names its environment variable if that is not set."""
+        """The outboxes by destination. The key is the channel's URL. If the environment variable with the URL is not
+        set, the key is a text that names this variable."""
         self._due = asyncio.Event()
         self._start_lock = asyncio.Lock()
 

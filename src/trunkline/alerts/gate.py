@@ -67,9 +67,8 @@ class _Delayed(NamedTuple):
 class Gate:
     """Delays and suppresses alerts.
 
-    Pass all changes to `ready`, and pass each change that `ready` returns to `decide`. `ready` must also be called
-    without new changes: at the time `next_due`, and after documents have changed. The latter call is not needed while
-    `is_empty` is true.
+    Pass all changes to `ready`, and pass each change that `ready` returns to `decide`. Even without new changes, call
+    `ready` at the time `next_due`. Unless `is_empty` is true, also call `ready` after documents have changed.
     """
 
     def __init__(self) -> None:
@@ -82,7 +81,7 @@ class Gate:
         self._short_failures: dict[SubjectKey, float] = {}
         """When each subject last recovered from a failure on some lines that was too short for an alert."""
         self._flaps: dict[SubjectKey, Flaps] = {}
-        """The latest changes of each subject that followed each other within the window for flapping."""
+        """Each subject's latest series of changes. A series ends after a whole flapping window without a change."""
 
     @property
     def flapping_addresses(self) -> dict[str, Flaps]:
@@ -108,8 +107,9 @@ class Gate:
         """The changes that become alerts now.
 
         The monitors of a server do not notice a failure or recovery at the same time, so the server looks degraded for
-        a moment. It is therefore reported as degraded only after all monitors have had time to notice. The same is true
-        of locations, so the alert for a server that is down on only some lines is delayed just as long.
+        a moment. It is therefore reported as degraded only after all monitors have had time to notice. Locations do not
+        notice a failure at the same time either, so the alert for a server that is down on only some lines is delayed
+        just as long.
         """
         self._forget_disabled(config)
         if not config.settings.alerts.flapping_seconds:  # the detection of flapping is off
@@ -163,8 +163,8 @@ class Gate:
         """The changes to report for a failure that ended while its alert was delayed.
 
         A subject that was only degraded is not reported. A failure on some lines matters more, because it has changed
-        answers. The first such failure appears only in the event log. A second one within `window` seconds shows that
-        the subject is flapping, and is reported. If `window` is 0, every such failure is reported.
+        answers. If `window` is 0, every such failure is reported. Otherwise the first such failure appears only in the
+        event log. A second one within `window` seconds shows that the subject is flapping, and is reported.
         """
         if not failure.status.lines or failure.event not in BAD:
             return []
@@ -180,8 +180,8 @@ class Gate:
         return [replace(failure, status=status, recovery=recovery)]
 
     def _forget_disabled(self, config: Config) -> None:
-        """Forgets subjects that are disabled or deleted. No event reports their recovery, so they would stay
-        forever."""
+        """Forgets subjects that are disabled or deleted. No event reports their recovery, so the gate would
+        otherwise remember them forever."""
         for by_subject in (self._sent, self._degraded, self._flapping, self._short_failures, self._flaps):
             for subject in list(by_subject):
                 document = config.documents.get(subject)

@@ -19,8 +19,10 @@ Size = Callable[[str], int]
 
 
 def characters(text: str) -> int:
-    """The number of characters, where each above U+FFFF counts as two, as in Telegram and LINE. For other services this
-    can only overestimate."""
+    """The number of characters. A character above U+FFFF counts as two, as it does in Telegram and LINE.
+
+    For other services the result may be too high, but never too low.
+    """
     return len(text) + sum(letter > "\uffff" for letter in text)
 
 
@@ -86,7 +88,7 @@ _JOINED_SMS: Mapping[str, int] = {
     "Vonage": 1600,
 }
 """SMS services that send a longer text as several SMS, which the phone joins again. The keys are Apprise's class names,
-and the values the maximum length of the text."""
+and the values are the maximum length of the text."""
 
 _CORRECTED_LIMITS: Mapping[str, tuple[int, Size]] = {
     "Bark": (3_000, utf8_bytes),

@@ -1,7 +1,7 @@
 """Keeps chat services from reading the text of an alert as markup. Alerts quote text from users and monitored servers.
 
 Chat services read mentions and links even in plain messages, such as `<at user_id="all">` in Feishu or `@everyone` in
-Discord. Many have no way to escape them, so the characters are replaced with ones that look alike.
+Discord. Many services have no way to escape such markup, so its characters are replaced with look-alikes.
 """
 
 from __future__ import annotations
@@ -44,8 +44,8 @@ CHATS = frozenset(
 """The chat services, by Apprise's class name."""
 
 _LOOK_ALIKES = {"<": "＜", "@": "＠", "](": "]（"}
-"""Replacements for what starts a tag, a mention, and the target of a Markdown link. Each has as many characters as the
-text that it replaces."""
+"""Replacements for the characters that start a tag, a mention, or the target of a Markdown link. Each replacement has
+as many characters as the text that it replaces."""
 
 
 def as_plain_text(service: str, text: str) -> str:

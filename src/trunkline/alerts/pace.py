@@ -14,7 +14,7 @@ BURST = 4
 """Messages that a quiet channel gets without a pause."""
 
 CRITICAL_BURST = 6
-"""Messages that a quiet channel gets without a pause if they are critical. This is more than BURST, so that a critical
+"""Critical messages that a quiet channel gets without a pause. This is more than BURST, so that a critical
 alert need not wait after a burst of warnings."""
 
 

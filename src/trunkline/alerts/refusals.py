@@ -77,7 +77,7 @@ def reason_of(service: str, responses: Iterable[requests.Response], url: str) ->
 
 
 def _refused(code: Any, url: str) -> str:
-    """The error message for a rejection. It quotes the service's code only if that cannot be a secret."""
+    """The error message for a rejection. It quotes the service's code only if the code cannot be a secret."""
     text = str(code)
     is_number_or_text = isinstance(code, int | str) and not isinstance(code, bool)
     may_be_secret = len(text) >= _MIN_SECRET_LENGTH and text in url

@@ -46,7 +46,7 @@ class Alert:
     not_sent: Reason | None = None
     """Why the alert is only logged; None if it is sent."""
     caused_by_addresses: tuple[str, ...] = ()
-    """For the alert of a pool: the addresses that caused it, and that have alerts of their own at the same time."""
+    """For the alert of a pool: the addresses that caused the pool's change. Each has its own alert at the same time."""
     is_flapping: bool = False
     """Whether the subject is flapping. Another alert is then sent when its status is stable."""
     console_url: str = ""
@@ -202,7 +202,7 @@ def cut(text: str, language: Language, fits: Fits) -> str:
 
 
 def _fit_lines(full_text: str, lines: Sequence[str], language: Language, fits: Fits) -> str:
-    """The whole text if it fits; otherwise the first lines that do, and how many more there are."""
+    """The whole text if it fits; otherwise as many of the first lines as fit, and a note on how many are left out."""
 
     def first_lines(line_count: int) -> str:
         left_out = Reason("lines_left_out", count=len(lines) - line_count)
@@ -215,8 +215,11 @@ def _fit_lines(full_text: str, lines: Sequence[str], language: Language, fits: F
 
 
 def _fit_alerts(alerts: Sequence[Alert], language: Language, fits: Fits) -> str:
-    """The body for several alerts: all of them in full if that fits, otherwise one line each for as many as fit. If not
-    even one line fits, it is the title of the first alert."""
+    """The body for several alerts.
+
+    The body has all alerts in full if they fit. Otherwise it has one line per alert, for as many alerts as fit. If not
+    even one line fits, the body is the title of the first alert.
+    """
 
     def first_lines(line_count: int) -> str:
         left_out = Reason("alerts_left_out", count=len(lines) - line_count)

@@ -29,8 +29,8 @@ from trunkline.results.status import ChangedStatuses, Changes
 router = V1Router("status")
 
 MAX_CHANGED_ROWS = 100
-"""The most status rows that GET /changes returns. If more may have changed, it returns none, and clients read the whole
-lists again."""
+"""The most status rows that GET /changes returns. If more rows may have changed, it returns no rows, and clients
+read the whole lists again."""
 
 MAX_WAIT = 60.0
 """The most seconds that a request may wait for a change. After a longer silence, proxies might consider the server
@@ -75,7 +75,7 @@ async def read_problems(
     limit: Annotated[int, Query(ge=1, le=1000, description="the number of problems")] = 100,
 ) -> ProblemList:
     """The list that Home and `trunkline status` show: outages, failing servers, overload, node problems, flapping,
-    failovers, drains and upcoming maintenance. What has one cause is one problem."""
+    failovers, drains and upcoming maintenance. Effects with the same cause are listed as one problem."""
     reader: ProblemReader = request.app.state.problems
     return await reader.problems(node, limit)
 

@@ -54,8 +54,9 @@ async def read_assignments(
     place: Annotated[str, Query(description="the name of a location", examples=["beijing-telecom"])],
     wait: Wait = 0,
 ) -> Response:
-    """If `If-None-Match` has the ETag of the current assignments, the response is delayed until they change, or is 304
-    after `wait` seconds. The response includes the last reports of the location, but the ETag does not cover them."""
+    """If `If-None-Match` has the ETag of the current assignments, the response is delayed until they change. If they do
+    not change within `wait` seconds, the status is 304. The response includes the last reports of the location, but the
+    ETag does not cover them."""
     require_location(caller, place)
     clock = asyncio.get_running_loop().time
     deadline = clock() + wait

@@ -86,7 +86,9 @@ OPENAPI_PATH = "/openapi.json"
 
 
 def create_app(node: Node, process: str = "", destinations: Destinations = DEFAULT) -> FastAPI:
-    """Creates the application for a node. One process may run several. `process` identifies this process (see Members).
+    """Creates the application for a node.
+
+    One process may run several applications. `process` identifies this process (see Members).
 
     Set the event `app.state.stopping` to end the requests that wait for a change.
     """
