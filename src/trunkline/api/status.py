@@ -49,7 +49,7 @@ async def read_status(node: ThisNode) -> NodeStatus:
 @router.add("GET /summary", VIEWERS, "The number of objects and health checks")
 async def read_summary(node: ThisNode) -> Summary:
     """The number of objects in each section, and how many addresses, pools and access domains are enabled and
-    available. Health checks are counted twice: once each, and once for each location that runs them."""
+    available. Also the number of health checks, and that number multiplied by the locations that run them."""
     return await asyncio.to_thread(status.summary, node)
 
 

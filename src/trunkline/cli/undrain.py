@@ -91,7 +91,10 @@ def undrain(
 def _undrain_on_older_node(
     session: Session, names: Sequence[str], kind: str, reason: str, *, dry_run: bool, wait: bool
 ) -> None:
-    """Deletes the overrides or the maintenance one by one. Such a node has neither series nor a common preview."""
+    """Deletes the overrides or the maintenance one by one, for a node that is too old for the route /undrain.
+
+    Such a node has no repeated maintenance, and cannot preview the change of several addresses at once.
+    """
     client = session.client
     stored_names = {body["name"] for body in client.list(kind).body}
     affected_names = [name for name in names if name in stored_names]

@@ -50,7 +50,7 @@ class PlainGroup(TyperGroup):
     """A group of commands with plain help."""
 
     default_command = ""
-    """The command that runs if the user names none. Without one, the help is printed."""
+    """The command that runs if the user names none. If it is empty, the help is printed instead."""
 
     def format_help(self, ctx: Any, formatter: Any) -> None:
         """Writes the help."""
@@ -59,9 +59,9 @@ class PlainGroup(TyperGroup):
     def parse_args(self, ctx: Any, args: list[str]) -> list[str]:
         """Parses the group's own options, and returns the arguments of its command."""
         skip_needless_checks(self.get_params(ctx))
-        names_no_command = not args or (args[0].startswith("-") and args[0] not in ("--", *ctx.help_option_names))
+        lacks_command = not args or (args[0].startswith("-") and args[0] not in ("--", *ctx.help_option_names))
         is_completing_command = ctx.resilient_parsing and not args
-        if self.default_command and names_no_command and not is_completing_command:
+        if self.default_command and lacks_command and not is_completing_command:
             args = [self.default_command, *args]
         if not args and self.no_args_is_help and not ctx.resilient_parsing:
             typer.echo(ctx.get_help())

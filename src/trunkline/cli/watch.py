@@ -22,7 +22,7 @@ LONG_POLL_TIMEOUT = 50.0
 """Seconds that one request waits for a change."""
 
 MIN_INTERVAL = 0.5
-"""The least seconds between two outputs, so that frequent changes do not put load on the node."""
+"""The minimum number of seconds between two outputs, so that frequent changes do not put load on the node."""
 
 RETRY_DELAY = 2.0
 """Seconds until the next attempt while the node is restarting."""

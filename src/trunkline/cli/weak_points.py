@@ -31,7 +31,7 @@ class Kind(StrEnum):
 Each = Annotated[
     bool, typer.Option("--each", help="Try the failure of every server, pool and path, and list the weak points.")
 ]
-Pairs = Annotated[bool, typer.Option("--pairs", help="Like --each, and also every two at once: at most 10,000 pairs.")]
+Pairs = Annotated[bool, typer.Option("--pairs", help="Like --each, and also each pair of failures: at most 10,000.")]
 Only = Annotated[
     list[Kind] | None, typer.Option("--only", help="With --each: only this kind of failure; can be repeated.")
 ]

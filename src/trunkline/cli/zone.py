@@ -35,7 +35,7 @@ def dnssec(
         list[str],
         typer.Argument(
             metavar="[roll|retire] ZONE",
-            help="A zone; before it roll to add a new key, or retire to delete the old one.",
+            help="A zone. Put roll before it to add a new key, or retire to delete the old one.",
             autocompletion=names_of("zone"),
         ),
     ],

@@ -66,8 +66,8 @@ def _joined(file: ParsedDocument, settings: ParsedDocument) -> ParsedDocument:
 def documents_to_apply(client: Client, parsed: Iterable[ParsedDocument]) -> list[Document]:
     """The documents to send. A zone from a zone file keeps the stored fields that a zone file cannot contain.
 
-    Raises DocumentError for a zone with an empty list of records. A request would leave the list out, so the node would
-    keep its old records.
+    Raises DocumentError for a zone with an empty list of records. An empty list would be left out of the request, so
+    the node would keep the zone's old records.
     """
     parsed = list(parsed)
     zones = [item.document for item in parsed if isinstance(item.document, Zone)]

@@ -71,8 +71,8 @@ def answer_text(
 ) -> str:
     """The answer before or after the change, as text. The TTL is added if it changes. Empty if there is no answer.
 
-    `servers` has the names of servers by their records, as in a plan. The shares of spill-over take the place of the
-    records, and `language` puts them into words.
+    `servers` maps each record to the name of its server, as in a plan. If the answer has shares of spill-over, the
+    shares are shown instead of the records, and `language` puts the shares into words.
     """
     answer = row.after if after else row.before
     ttl = row.ttl_after if after else row.ttl_before

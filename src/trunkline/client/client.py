@@ -26,7 +26,8 @@ TRANSFER_TIMEOUT = 600.0
 """Seconds that a client waits for a zone transfer. A large zone takes minutes."""
 
 SEARCH_TIMEOUT = 150.0
-"""Seconds that a client waits for weak points. The node may wait a minute for another search, and search as long."""
+"""Seconds that a client waits for weak points. The node may wait a minute until another search has ended, and then
+search for another minute."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,7 +72,7 @@ class Client(DocumentClient, SignInClient):
     ) -> results.weak_points.WeakPoints:
         """The failures after which clients have no working server, a server is overloaded, or nothing would notice.
 
-        `only` has the kinds of failures to try: server, path or pool. With `pairs`, every two are tried too.
+        `only` has the kinds of failures to try: server, path or pool. With `pairs`, all pairs are tried too.
         `limit` is the number of rows for each effect and kind of failure.
         """
         query = {"only": [*only], "pairs": pairs, "limit": limit}
@@ -108,7 +109,7 @@ class Client(DocumentClient, SignInClient):
         return self.read(results.diagnostics.ParentDs, "GET", f"{path_of('zone', zone)}/dnssec/parent", servers)
 
     def check_move(self, zone: str, **servers: str | int | None) -> results.diagnostics.ParentDs:
-        """The next step of a zone's move, like `parent_ds`. It stores the progress, so that waits begin.
+        """The next step of a zone's move, like `parent_ds`. It also stores the progress, which starts waiting periods.
 
         Raises DocumentError if the zone has no `move`.
         """
@@ -342,7 +343,7 @@ class Client(DocumentClient, SignInClient):
         """Creates a token. Its secret is only in this response.
 
         `expires` is in seconds since the epoch. `location` limits an agent's token to reports for that location.
-        `teams` limit an operator's token to what they own.
+        `teams` limit an operator's token to what these teams own.
         """
         body: dict[str, Any] = {"name": name, "expires": expires, "role": role}
         if location:

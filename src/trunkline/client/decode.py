@@ -134,7 +134,10 @@ def _read_warnings(bodies: Any, info: ValidationInfo) -> tuple[Problem, ...]:
 
 
 def _reason_schema(name: str, hints: Mapping[str, Any], *, is_optional: bool) -> CoreSchema:
-    """The schema of a field that holds a Reason. It also reads the field with the sentence, which is decoded first."""
+    """The schema of a field that holds a Reason.
+
+    Its validator also reads the field that has the reason's English sentence. That field is decoded earlier.
+    """
     is_note = is_optional and not name.endswith("reason")  # such as `flapping`: no other field has its sentence
     sentence_field = "" if is_note else _sentence_field(name, hints)
 
@@ -145,7 +148,7 @@ def _reason_schema(name: str, hints: Mapping[str, Any], *, is_optional: bool) ->
         return _shared_reason(to_json(body), sentence)
 
     schema = core_schema.with_info_plain_validator_function(lambda body, info: read(body, info.data))
-    # Without a sentence, null stays None. Pydantic does that without calling `read`, which is slow in long lists.
+    # Without a sentence, null stays None. Pydantic handles that itself; calling `read` would be slow in long lists.
     if is_optional and not sentence_field:
         return core_schema.with_default_schema(core_schema.nullable_schema(schema), default=None)
     return core_schema.with_default_schema(

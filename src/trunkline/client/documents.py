@@ -127,8 +127,11 @@ class DocumentClient(HttpConnection):
     def undrain(
         self, addresses: Sequence[str], *, planned: bool = False, series: bool = False, why: str = ""
     ) -> results.documents.ApplyResult:
-        """Atomically ends the overrides of these addresses. With `planned` it instead cancels their next
-        planned maintenance, and with `series` all its occurrences. Raises NotFound if there is nothing to end."""
+        """Atomically ends the overrides of these addresses. Raises NotFound if there is nothing to end.
+
+        With `planned`, it cancels their next planned maintenance instead. With `series`, it cancels all occurrences of
+        their planned maintenance.
+        """
         body = {"addresses": [*addresses], "planned": planned, "series": series}
         return self.write(results.documents.ApplyResult, "POST", "/v1/undrain", {"why": why}, json=body)
 
@@ -169,7 +172,7 @@ class DocumentClient(HttpConnection):
         return self.read(results.documents.Plan, "POST", "/v1/plan", {"prune": prune}, **_json_content(documents))
 
     def edit_many(self, edit: Mapping[str, Json], *, why: str = "", **filters: Json) -> results.documents.ApplyResult:
-        """Atomically changes many access domains. `edit` is a BulkEdit; `filters` select them as in `statuses`."""
+        """Atomically changes many access domains. `edit` is a BulkEdit; `filters` work as in `statuses`."""
         return self.write(
             results.documents.ApplyResult, "PATCH", "/v1/access_domains", {"why": why, **filters}, json=dict(edit)
         )

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
 
 COMPARED_OCCURRENCES = 370
-"""How many occurrences of a series are searched for other maintenance at the same time: a year of daily ones."""
+"""How many occurrences of a series are checked for an overlap with other maintenance: a year, for a daily series."""
 
 
 class DrainPreview(NamedTuple):

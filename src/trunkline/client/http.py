@@ -29,7 +29,7 @@ Json = Any
 NOT_MODIFIED = 304
 
 ONCE = "Idempotency-Key"
-"""The header that identifies a write, so that it takes effect once however often it is sent."""
+"""The header that identifies a write, so that the write takes effect only once, no matter how often it is sent."""
 
 PAGE = 1000
 """The number of rows that are requested for each page of a list. A node returns no more than this."""
@@ -137,8 +137,8 @@ class HttpConnection:
     def write(self, *arguments: Any, **options: Any) -> Any:
         """Sends a write, which takes effect once even if it is sent several times.
 
-        If the first argument is a type, the other arguments and the result are those of the method `read`. Otherwise
-        they are those of the method `json`.
+        If the first argument is a type, it has the same arguments and result as the method `read`. Otherwise it has the
+        same arguments and result as the method `json`.
         """
         headers = {**options.pop("headers", {}), **idempotency_key()}
         has_shape = (not isinstance(arguments[0], str)) if arguments else ("shape" in options)
@@ -189,7 +189,7 @@ class HttpConnection:
         return self.request(method, path, **options)
 
     def _request_with_retries(self, method: str, path: str, **options: Any) -> httpx.Response:
-        """Sends a request. If the connection breaks, a read or a write with an idempotency key is sent again."""
+        """Sends a request. If the connection breaks, sends it again if it is a GET or has an idempotency key."""
         is_repeatable = method == "GET" or ONCE in options.get("headers", {})
         delays = RETRY_DELAYS if is_repeatable else ()
         retried_errors: tuple[type[httpx.RequestError], ...] = CONNECTION_BROKEN
@@ -197,7 +197,7 @@ class HttpConnection:
             try:
                 return self._http.request(method, self._base + path, **options)
             except retried_errors:
-                # Once a connection has broken, a refused one is retried too: the node may be restarting.
+                # Once a connection has broken, a refused connection is retried too: the node may be restarting.
                 retried_errors = (*CONNECTION_BROKEN, httpx.ConnectError)
                 time.sleep(delay)
         return self._http.request(method, self._base + path, **options)

@@ -1,4 +1,4 @@
-"""A simple list of problems for a node of an older release, which makes none itself."""
+"""Builds a simple list of problems for a node of an older release, which has no route for such a list."""
 
 from __future__ import annotations
 

@@ -118,7 +118,7 @@ class Feeds:
         return feed
 
     def renew(self, feed: Feed, former_token: str, token: str) -> None:
-        """Lets a feed continue with the token of a new sign-in. The former token no longer leads to it."""
+        """Lets a feed continue with the token of a new sign-in. `of(former_token)` no longer returns this feed."""
         self._feeds.pop(former_token, None)
         feed.client.use_token(token)
         feed.refresh_now()

@@ -64,7 +64,10 @@ def stored_token(cookie: Session, storage: Session) -> str:
 
 
 def reason_for_ended_login(error: Reason) -> Reason:
-    """The reason that the login page shows when a login ends. An unknown token was once valid, so it was revoked."""
+    """The reason that the login page shows when a login ends.
+
+    The token was valid at the login. So if the node no longer knows it, it must have been revoked.
+    """
     return Reason("token_revoked") if error.code == "token_unknown" else error
 
 
@@ -95,7 +98,7 @@ def register_tab(user: str, use_token: Callable[[str], None]) -> None:
 
 
 def resume_tabs(user: str, token: str) -> None:
-    """Gives the token of a new sign-in to this browser's open pages of the same user, which so keep their input."""
+    """Gives the token of a new sign-in to the user's open pages in this browser, so that they keep their input."""
     for tab in _open_pages.get(app.storage.browser["id"], {}).values():
         if tab.user == user:
             tab.use_token(token)

@@ -55,9 +55,9 @@ class ConsoleState:
 
     States are compared by identity, so that results computed from a state can be cached for all pages.
 
-    The state that the feed publishes has no `rows`, and only the documents of kinds that have few documents (see
-    `SMALL_KINDS`). `NodeReader` returns copies that also have the documents that a page asks for, the documents that
-    those refer to, and the status rows of both.
+    The state that the feed publishes has no `rows`, and has only the documents of the small kinds (see `SMALL_KINDS`).
+    `NodeReader` returns copies with more content: the documents that a page asks for, everything that these documents
+    refer to, and the status rows of all of them.
     """
 
     status: NodeStatus | None = None

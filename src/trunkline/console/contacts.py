@@ -1,4 +1,4 @@
-"""Where alerts are sent: the list of contact groups, the form for one, the services, and test messages.
+"""Where alerts are sent: the list of contact groups, the form for a group, the services, and test messages.
 
 URLs of channels are secrets and are never sent to the browser.
 """
@@ -84,8 +84,11 @@ class Contacts:
         return lambda group: switch.set_value(self._is_alerted(name)).set_enabled(not group.team)
 
     async def _switch(self, name: str, alerted: bool) -> None:
-        """Saves the new position of a group's switch. An update of the page also moves the switch and calls this
-        method; the position is then already saved."""
+        """Saves the new position of a group's switch.
+
+        This method is also called when an update of the page moves the switch. In that case the node already has the
+        new value, so nothing is written.
+        """
         if alerted != self._is_alerted(name):
             await self._ctx.try_call(set_alerted, self._ctx.client, name, alerted)
 

@@ -36,7 +36,7 @@ def policy_for(scope: Scope) -> bytes:
 
 
 def with_nonce(script: str) -> str:
-    """Lets the console's own `<script>` elements run, by adding the nonce of the page that is being built to them."""
+    """Adds the nonce of the current page to the `<script>` elements in `script`, so that the browser runs them."""
     request = context.client.request
     assert request is not None
     return script.replace("<script", f'<script nonce="{request.scope[NONCE]}"')

@@ -36,7 +36,7 @@ MAX_SHOWN = 3
 """How many changes of an entry are visible at first. The others are in a section that the user can expand."""
 
 MAX_FLAPS_SHOWN = 30
-"""How many events of a flapping address its entry lists: the newest, and the two with which the flapping began."""
+"""How many events the entry of a flapping address lists. These are the newest events, and the two oldest."""
 
 UNDOABLE = SECTION_OF.keys()
 """The kinds of documents whose changes can be undone."""
@@ -72,7 +72,10 @@ def alert(row: LoggedAlert, deliveries: Sequence[LoggedDelivery], t: Translator)
 def flapping(
     name: str, at: float, since: float, draws: Sequence[Callable[[Translator], Markup]], t: Translator
 ) -> Markup:
-    """The events of a flapping address from `since` until `at`. `draws` draw each of them, the newest first."""
+    """The events of a flapping address from `since` until `at`.
+
+    `draws` has one function for each event, which draws that event. The newest comes first.
+    """
     title = html_tag(
         "a", {"class": "name", "href": object_path("address", name)}, t.reason(Reason("flapping", name=name))
     )

@@ -53,7 +53,7 @@ RETRY_DELAY = 1.0
 """Seconds until the next poll after an error."""
 
 REFUSED_RETRY_DELAY = 600.0
-"""Seconds until the next poll with a refused token, while a page stays open for the sake of its unsaved input."""
+"""Seconds until the next poll if the token is refused, but a page stays open to keep its unsaved input."""
 
 IDLE_TIMEOUT = 5.0
 """Seconds without listeners after which the polling thread ends. A user gets from one page to the next in less time."""
@@ -161,8 +161,8 @@ class Feed:
         version = ""  # the version of the node's state that was last read; with "", the poll returns at once
         state = self.state or ConsoleState()
         while self._should_run():
-            # `started` stays infinite for a read that begins without a version. Such a read is slow but rare, so its
-            # duration does not lengthen the pause. It does not schedule a second read either.
+            # `started` stays infinite for a read that begins without a version. Such a read is slow but rare, and
+            # should neither lengthen the pause nor schedule a second read. With an infinite start, it does neither.
             started = math.inf
             retry_delay = 0.0
             try:

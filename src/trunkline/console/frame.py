@@ -170,7 +170,10 @@ def _menu(t: Translator, offered: Sequence[Page], page: Page) -> Iterator[Markup
 
 
 def _link(t: Translator, page: Page, open_page: Page) -> Markup:
-    """The menu's link to `page`. It is marked as current if it leads to the open page, or to the list above it."""
+    """The menu's link to `page`.
+
+    It is marked as current if `page` is the open page, or is the list that contains the open page's object.
+    """
     aria_current = ""
     if page is open_page:
         aria_current = "page"
@@ -217,7 +220,8 @@ class Notice:
 class LiveIndicator:
     """The indicator in the header that shows whether the page is live, and the notices.
 
-    Home lists the node's problems itself, in their rank, and so has no notices for them.
+    The page Home has its own ranked list of the node's problems. So it turns off `with_problems`, and gets no notices
+    for them.
     """
 
     def __init__(self, t: Translator, *, with_problems: bool) -> None:
@@ -244,8 +248,10 @@ class LiveIndicator:
 
 
 def notices(t: Translator, state: ConsoleState, *, with_problems: bool = True) -> tuple[Notice, ...]:
-    """The notices for a state. While the node does not respond, that is the only notice, because the others may be
-    outdated."""
+    """The notices for a state.
+
+    While the node does not respond, only the notice about this is returned, because other notices may be outdated.
+    """
     if state.is_unauthorized:
         return ()
     if state.error:

@@ -16,14 +16,14 @@ from trunkline.console.parts.state import chip
 from trunkline.console.parts.widgets import Text, focus, named
 
 UNIT = 100
-"""The width of the gap between two columns, which is also the height of a row, in SVG units. The style sheet sets the
+"""In SVG units, both the width of the gap between two columns and the height of a row. The style sheet sets the
 size in pixels."""
 
 MAX_ROWS_ABOVE = 2
 """A short column begins at most this many rows below the top, however long the other columns are."""
 
 CURVE_STATES = ("ok", "unmonitored", "partly", "forced", "drained", "unknown", "off", "down")
-"""The codes of the states that curves can have. Curves of later states are drawn on top of the others."""
+"""The codes of the states that curves can have. States later in this list are drawn on top."""
 
 CACHED_CARDS = 256
 """The size of the cache of card markup. Many users see the same cards."""

@@ -1,5 +1,7 @@
-"""The graph of an access domain, which the canvas shows: cards in columns, one for each line and document, and the
-connections between them."""
+"""The graph of an access domain, which the canvas shows.
+
+It has a card for each line and each document. The cards are arranged in columns, with connections between them.
+"""
 
 from __future__ import annotations
 
@@ -126,13 +128,17 @@ def _build_graph(t: Translator, state: ConsoleState, id: DocumentId, draft: Draf
 
 
 def _dead_ends(state: ConsoleState) -> set[str]:
-    """The endpoints that are names without an address."""
+    """The endpoints that are domain names and resolve to no IP address."""
     addresses = (row for row in state.rows.values() if isinstance(row, AddressStatus))
     return {row.endpoint for row in addresses if row.reason.codes & DEAD_ENDS}
 
 
 def _line_card(t: Translator, row: LineStatus, domain: DomainStatus, dead_ends: set[str]) -> Card:
-    """The card of a line. A line whose CNAME records all lead to no address is down, although its choice is normal."""
+    """The card of a line.
+
+    If none of the line's CNAME records leads to an IP address, the card shows the line as down, even though the node
+    has chosen its answer in the normal way.
+    """
     id = DocumentId("line", row.line)
     facts = _share_rows(t, row) or row.answer or ("—",)
     if domain.reason.codes & DEAD_ENDS and (not domain.available or dead_ends.issuperset(row.answer)):
@@ -193,7 +199,10 @@ def _monitor_cards(state: ConsoleState, checks: Iterable[Edge], draft: Draft) ->
 
 
 def _monitor_card(state: ConsoleState, id: DocumentId, states: list[State], drafted: bool) -> Card:
-    """The card of a monitor. `states` are those of its checks in this graph; the card shows how many are up."""
+    """The card of a monitor. `states` has the state of each of its checks in this graph.
+
+    The card shows how many of these checks are up.
+    """
     monitor = state.documents.get(id)
     protocol = monitor.protocol if isinstance(monitor, Monitor) else ""
     port = f":{monitor.port}" if isinstance(monitor, PortMonitor) and monitor.port else ""

@@ -62,7 +62,7 @@ class OperationButtons:
         return lambda state: buttons.show(self._drain_action(id) | self._available_actions(id))
 
     def draw_with_menu(self, id: DocumentId, further_actions: Mapping[str, Action]) -> Update:
-        """Draws buttons for the daily work on an address. Its other actions, and `further_actions`, are in a menu."""
+        """Draws the buttons that drain or silence an address. Other actions, and `further_actions`, are in a menu."""
         buttons = _draw_actions(ui.element("div").classes("row row-actions"), _outline_button)
         with ui.button(self._t("More")).props("flat dense icon-right=expand_more aria-haspopup=menu"):
             menu = _draw_actions(ui.menu(), _menu_item)
@@ -97,7 +97,7 @@ class OperationButtons:
         return id.kind == "address" and self._session.ctx.may_change_object(self._session.state.documents.get(id))
 
     def _drain_action(self, id: DocumentId) -> dict[str, Action]:
-        """The action that takes an address out, or else the one that ends its override."""
+        """The action that drains an address. If the address has an override, the action that ends the override."""
         t = self._t
         if not self._can_override(id):
             return {}
@@ -225,14 +225,14 @@ class FormButtons:
     def _form(
         self, kind: str, key: str | None, defaults: Values | None = None, *, can_apply: bool = True
     ) -> FormDialog:
-        """The form of a document. It can write its change at once only if there is no draft."""
+        """The form of a document. Only if the draft is empty can the form write its change directly to the node."""
         session = self._session
         label = self._t("Save to draft")
         can_apply = can_apply and not session.draft.changes
         return FormDialog(session.ctx, session.state, kind, key, session.draft, label, defaults, can_apply=can_apply)
 
     def _add_to_draft(self, saved: SavedForm | None) -> None:
-        """Adds the changes of a saved form to the draft. If the form has written them itself, the draft ends."""
+        """Adds the changes of a saved form to the draft. If the form has applied them itself, clears the draft."""
         if saved is None:
             return
         if saved.applied is not None:

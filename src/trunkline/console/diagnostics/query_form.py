@@ -108,7 +108,7 @@ async def read_addresses(ctx: PageContext, access_domains: Iterable[str]) -> Con
 
 
 def names_by_endpoint(state: ConsoleState, name: str = "", type: str = "A") -> Mapping[str, str]:
-    """Endpoint, as answers show it → name of its address.
+    """Maps each endpoint, in the form that answers show, to the name of its address.
 
     If several addresses share an endpoint, the addresses of the access domain `name`/`type` are preferred.
     """

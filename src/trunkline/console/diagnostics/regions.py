@@ -182,7 +182,7 @@ class RegionLayout:
 
 
 def region_layout(t: Translator, with_networks: Collection[str]) -> RegionLayout:
-    """The layout for the line codes in `with_networks`. Carriers and groups that have none of them are left out."""
+    """The layout for the line codes in `with_networks`. Carriers and groups without such a line are left out."""
     children: defaultdict[str | None, list[str]] = defaultdict(list)
     for line in t.lines.values():
         children[line.parent].append(line.code)
@@ -241,8 +241,10 @@ def province_map(t: Translator, letters: AnswerLetters, answers: Mapping[str, st
 
 
 class AnswerLetters:
-    """Gives each distinct answer a letter and a colour. An answer keeps both, so that a cell changes its colour only if
-    its answer changes."""
+    """Gives each distinct answer a letter and a colour.
+
+    An answer keeps its letter and colour, so that a cell changes its colour only if its answer changes.
+    """
 
     def __init__(self) -> None:
         self._index_by_answer: dict[str, int] = {}

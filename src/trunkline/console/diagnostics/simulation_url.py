@@ -1,4 +1,4 @@
-"""The URL of the page Simulate failures, which holds what fails."""
+"""The URL of the page "Simulate failures". Its parameters say what fails."""
 
 from __future__ import annotations
 
@@ -9,7 +9,10 @@ from trunkline.results.weak_points import Failure
 
 
 def joined(names: Sequence[str]) -> str:
-    """Names as one parameter: with commas between them or, if a name has a comma, with a slash after each."""
+    """Joins names into one parameter, with commas between them.
+
+    If any name contains a comma, each name is followed by a slash instead.
+    """
     if any("," in name for name in names):
         return "".join(f"{name}/" for name in names)
     return ",".join(names)

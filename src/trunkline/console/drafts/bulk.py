@@ -75,8 +75,10 @@ async def replace_pool(ctx: PageContext, selection: Selection, old: str) -> bool
 
 
 async def delete_used_pool(ctx: PageContext, name: str, users: int) -> bool | None:
-    """Deletes the pool `name`, which `users` access domains refer to, after asking which pool replaces it in them.
-    Returns True if the pool was deleted."""
+    """Asks which pool replaces the pool `name` in its access domains, and then deletes the pool `name`.
+
+    `users` is the number of these access domains. Returns True if the pool was deleted.
+    """
     t = ctx.t
 
     def draw(fields: Fields) -> Work:
@@ -87,7 +89,10 @@ async def delete_used_pool(ctx: PageContext, name: str, users: int) -> bool | No
 
 
 def _ask_for_new_pool(ctx: PageContext, fields: Fields, selection: Selection, old: _PoolChoice | str) -> Work:
-    """Draws the input for the pool that replaces `old`. That is another input, or the name of a pool to delete."""
+    """Draws the input for the pool that replaces `old`.
+
+    `old` is either the input in which the user chooses the pool to replace, or the name of a pool to delete.
+    """
     new = fields.add("pool.new", _PoolChoice(ctx, ctx.t("Pool in its place")))
     Text("p", ctx.t("It takes over position, weight and lines. Leave it empty to only remove the pool."), "quiet")
 

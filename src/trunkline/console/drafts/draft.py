@@ -87,8 +87,10 @@ class Draft:
         return replace(state, documents={**state.documents, **drafted})
 
     def conflicts(self, state: ConsoleState) -> dict[DocumentId, tuple[str, ...]]:
-        """For each drafted document that other users have changed since: the fields that they changed, or an empty
-        tuple if they deleted the document."""
+        """The documents of the draft that other users have changed since they were drafted.
+
+        Each has the fields that the other users changed, or an empty tuple if they deleted the document.
+        """
         conflicts: dict[DocumentId, tuple[str, ...]] = {}
         for id, change in self.changes.items():
             current = state.documents.get(id)

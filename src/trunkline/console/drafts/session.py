@@ -69,7 +69,10 @@ class DraftSession:
         self._redraw_page()
 
     def may_change(self, id: DocumentId) -> bool:
-        """Whether the user may write the document. One that only the draft has gets its team when it is written."""
+        """Whether the user may write the document.
+
+        A document that is only in the draft gets its team when it is written, so only its kind is checked.
+        """
         if id in self.state.documents:
             return self.ctx.may_change_object(self.state.documents[id])
         return self.document(id) is not None and self.ctx.may_change(id.kind)
@@ -88,8 +91,11 @@ class DraftSession:
         return [owner for owner in owners if owner and member in members(owner)]
 
     def add_change(self, change: Change) -> None:
-        """Adds a change from a form. Its original is the version from when the form was opened, so that changes by
-        other users since then become conflicts."""
+        """Adds a change from a form.
+
+        The change is based on the version that the document had when the form was opened. So if other users have
+        changed the document since then, that shows as a conflict.
+        """
         self.replace_draft(self.draft.with_change(change))
         self._bar.focus()
 
@@ -105,7 +111,7 @@ class DraftSession:
         self._updates.request()
 
     async def review(self) -> None:
-        """Shows a preview and applies the draft if the user agrees. A second click is ignored meanwhile."""
+        """Shows a preview and applies the draft if the user agrees. A second click during this is ignored."""
         if self._is_reviewing:
             return
         self._is_reviewing = True
@@ -175,6 +181,7 @@ async def apply_draft(ctx: PageContext, draft: Draft, state: ConsoleState, reaso
             return await ctx.write(ctx.client.apply, draft.documents(), why=reason, expected=state.revision)
         except Conflict:
             state = await ctx.read_documents(draft.used())
+    # The loops raise at the first conflicting document that has a history, and name its last write.
     for kind, key in draft.conflicts(state):
         for write in await ctx.call(ctx.client.history, kind, key, limit=1, changes=1):
             raise Conflict(Reason("changed_by", by=write.by, name=key, revision=write.revision, why=write.why or None))

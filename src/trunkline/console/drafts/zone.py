@@ -216,17 +216,17 @@ class ZoneDraft:
 
     @property
     def move(self) -> Move | None:
-        """The move in the draft. Its form has validated it, and stored it in `fields` as JSON."""
+        """The zone's move to or from another provider. `fields` has it as JSON, validated by the move's dialog."""
         return Move.model_validate_json(self.fields["move"]) if self.fields["move"] else None
 
     def with_move(self, move: Move | None) -> ZoneDraft:
-        """The draft with this move, or without a move. A move also turns signing on, because it requires it."""
+        """The draft with this move, or without a move. A move requires DNSSEC, so it also turns signing on."""
         dnssec = SWITCHED_ON if move else self.fields["dnssec"]
         return replace(self, fields={**self.fields, "move": _move_text(move), "dnssec": dnssec})
 
     def document(self) -> dict[str, Any]:
         """The changed zone as a document. Fields that have no inputs stay as they are."""
-        numbers: dict[str, Any] = {field: as_number(text) for field, text in self.fields.items() if text.strip()}
+        inputs: dict[str, Any] = {field: as_number(text) for field, text in self.fields.items() if text.strip()}
         records = [row.after.record() for row in self.rows if row.after]
         other_values = {"remark": self.fields["remark"], "dnssec": self.fields["dnssec"] == SWITCHED_ON}
         other_values["watch_delegation"] = self.fields["watch_delegation"] == SWITCHED_ON
@@ -236,19 +236,20 @@ class ZoneDraft:
         if not any(servers.values()):
             replaced_fields.add("tsig")  # a key without servers is not valid
         untouched = self.zone.model_dump(mode="json", exclude=replaced_fields)
-        # `numbers` has all non-empty inputs. The entries after it replace those that are not numbers.
-        return {**untouched, **numbers, **other_values, **servers, "move": move, "records": records}
+        # `inputs` has all non-empty inputs, with digits read as numbers. The later entries replace the inputs that need
+        # another conversion.
+        return {**untouched, **inputs, **other_values, **servers, "move": move, "records": records}
 
     def locate(self, problem: Problem) -> tuple[int, str] | None:
         """Row number and field of a problem in `document()`; None for problems of the zone itself."""
         match = _RECORD_FIELD.match(problem.field)
         if not match:
             return None
-        numbers = [row.number for row in self.rows if row.after]
+        row_numbers = [row.number for row in self.rows if row.after]
         index = int(match["index"])
-        if index >= len(numbers):
+        if index >= len(row_numbers):
             return None
-        return numbers[index], match["field"] or "name"
+        return row_numbers[index], match["field"] or "name"
 
     def row_problems(self, number: int, error: DocumentError) -> list[Problem]:
         """The problems of one row. Their fields are the names of the row's inputs, such as `ttl`."""
@@ -273,8 +274,10 @@ class ZoneDraft:
 
 
 def _parsed_values(zone: Zone) -> dict[int, Hashable]:
-    """The parsed name, type, TTL and data of each record set, by its index. Equal sets have equal values in any
-    notation. Invalid sets are left out."""
+    """The parsed name, type, TTL and data of each record set, by its index.
+
+    Equal sets have equal values, even if they are written differently. Invalid sets are left out.
+    """
     values: dict[int, Hashable] = {}
     for name, sets_by_type in zone.own_contents.sets.items():
         for type_, record_set in sets_by_type.items():

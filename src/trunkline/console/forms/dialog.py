@@ -32,7 +32,9 @@ from trunkline.results.documents import ApplyResult, Plan
 
 
 async def open_form(ctx: PageContext, kind: str, key: str | None) -> str | None:
-    """Opens the form of an access domain, pool, address or monitor. Without `key`, it creates one of the last three.
+    """Opens the form of an access domain, pool, address or monitor.
+
+    Without `key`, the form creates a new pool, address or monitor.
 
     Returns the key after the change was applied, or None if the user cancelled. Raises TrunklineError.
     """
@@ -225,7 +227,7 @@ class FormDialog:
             applied = await apply_draft(self._ctx, saved.changes, self._state, self._reason_input.value or "")
         except Conflict as error:
             await self._rebase(saved)
-            self._ctx.show_error(error)  # not at the fields, whose errors the next preview clears
+            self._ctx.show_error(error)  # not beside the fields, because the next preview clears errors there
         except TrunklineError as error:
             self._controls.show_error(error)
         else:
@@ -269,7 +271,7 @@ class Preview:
     async def ensure_seen(self) -> bool:
         """Returns True if the form can be saved: the preview is up to date, or no answers change.
 
-        An outdated preview is updated now. If it has changed answers, or if the form has errors, returns False.
+        An outdated preview is updated now. If it then shows changed answers, or the form has errors, returns False.
         """
         if self._is_current:
             return True

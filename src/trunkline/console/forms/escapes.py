@@ -1,4 +1,4 @@
-"""Escapes for control characters, which an input of one line cannot hold."""
+"""Escapes for control characters, which a single-line input field cannot hold."""
 
 from __future__ import annotations
 
@@ -17,5 +17,5 @@ def with_escapes(text: str) -> str:
 
 
 def without_escapes(typed: str) -> str:
-    """The text for what was typed. A backslash that begins no escape stays."""
+    """Replaces the escapes in a typed text with their characters. A backslash that begins no escape is kept."""
     return _ESCAPE.sub(lambda match: _CHARACTERS.get(match[0]) or chr(int(match[0][2:], 16)), typed)

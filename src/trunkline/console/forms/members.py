@@ -206,8 +206,12 @@ class MemberTable:
             self._redraw()
 
     def _defaults(self, name: str) -> dict[str, Json]:
-        """The initial fields of a new reference. A member named Global, or like a large carrier, gets that line.
-        Another one gets `default` if no reference has it yet, so that all clients get an answer; a note says so."""
+        """The initial fields of a new reference.
+
+        A member that is named after a large carrier gets that carrier's line, and a member named Global gets the line
+        `default`. Any other member gets `default` if no reference has that line yet, so that all clients get an answer.
+        A note tells the user which line was chosen.
+        """
         if self._kind == "monitor":
             return {}
         line = self._line_names.code(name)

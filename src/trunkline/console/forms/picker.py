@@ -38,9 +38,10 @@ ON_KEY = """(event) => {
   else return;
   event.preventDefault();
 }"""
-"""Handles the keys. Unless the user has moved to an option with the arrow keys, Enter sends the typed text and not the
-first suggestion, because that suggestion may still belong to an earlier text. While an input method composes
-characters, the keys are left to the input method."""
+"""Handles the keys. If the user has moved to an option with the arrow keys, Enter sends that option. Otherwise Enter
+sends the typed text, and not the first suggestion, because that suggestion may still belong to an earlier text.
+
+While an input method composes characters, the keys are left to the input method."""
 
 ON_INPUT = '({target}) => { target.removeAttribute("aria-activedescendant"); emit("open", target.value, ""); }'
 

@@ -42,7 +42,7 @@ class RelatedDocuments:
         self.draft = draft
 
     async def options(self, ctx: PageContext, kind: str, typed: str, owner: Values) -> list[Option]:
-        """Suggests the documents that contain the typed words, the best first, also if they are not written yet.
+        """Suggests the documents that contain the typed words, the best first. Unsaved documents are included.
 
         `owner` is the content of the form. If the text is an endpoint that no address has yet, a new address with that
         endpoint is suggested too. In an IPv4 or IPv6 pool, a domain name stands for a flattened address.
@@ -104,7 +104,7 @@ class RelatedDocuments:
         return self._state.documents.get(id)
 
     def names(self, kind: str) -> Mapping[str, str]:
-        """Name → `detail_of` the document, for the documents of that kind that were read or created."""
+        """Maps the name of each document of that kind that was read or created to its text from `detail_of`."""
         documents = self.draft.applied_to(self._state).documents.values()
         return {document.name: detail_of(document) for document in documents if document.kind == kind}
 
@@ -113,7 +113,7 @@ class RelatedDocuments:
 
         A new pool gets the type that suits the access domain's record type. A new address gets the monitors and ports
         of the pool's last address, but not their endpoints, so that the monitors check the new address itself.
-        In an IPv4 or IPv6 pool, it is flattened if it turns out to be a domain name.
+        In an IPv4 or IPv6 pool, the new address is flattened if its endpoint turns out to be a domain name.
         """
         if kind == "pool":
             pool_types = {"A": "IPv4", "AAAA": "IPv6", "CNAME": "domain"}
@@ -143,8 +143,10 @@ class RelatedDocuments:
         return endpoint
 
     def created_for(self, ids: Iterable[DocumentId], before: Draft) -> Draft:
-        """The changes that create the documents `ids` and the documents that those refer to. Documents that the draft
-        `before` has already are left out."""
+        """The changes that create the documents `ids`, and the new documents that they refer to.
+
+        Documents that are already in the draft `before` are left out.
+        """
         created = Draft()
         for id in ids:
             change = self.draft.changes.get(id)
@@ -159,7 +161,7 @@ def _flattens(pool: Values) -> bool:
 
 
 def _detail_in(pool: Values, endpoint: str) -> str:
-    """The `detail_of` an address that has this endpoint and suits the pool."""
+    """What `detail_of` would return for an address that has this endpoint and suits the pool."""
     return shown_endpoint(endpoint, is_flattened=_flattens(pool) and endpoint_type(endpoint) == "domain")
 
 
