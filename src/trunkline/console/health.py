@@ -139,8 +139,8 @@ def worst_result(row: AddressStatus, location: str) -> WorstResult | None:
 
 
 def latencies(tasks: Iterable[CheckedTask]) -> Mapping[tuple[str, str], float]:
-    """(address, location) → latency in seconds. Of the latest check of each monitor, the slowest is taken. Checks
-    without a response do not count."""
+    """(address, location) → latency in seconds. If the address has several monitors, their latest checks are compared
+    and the slowest counts. Checks without a response are ignored."""
     slowest: dict[tuple[str, str], float] = {}
     for task in tasks:
         latency = task.checks[-1].latency if task.checks else None
@@ -158,8 +158,8 @@ def milliseconds(latency: float | None) -> str:
 
 
 def draw_health_history(session: DraftSession, id: DocumentId) -> Update:
-    """Draws the periods in which an object's status did not change, as a list and as a coloured strip. An address has
-    no strip here, because its chart of the uptime has one.
+    """Draws the periods in which an object's status did not change, as a list and as a coloured strip. For an address
+    the strip is hidden, because the uptime chart of the address already has such a strip.
 
     The periods are read again when the status changes.
     """

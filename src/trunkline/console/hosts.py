@@ -1,4 +1,4 @@
-"""The IP addresses of a flattened host name for each line, and who resolved them."""
+"""The IP addresses of a flattened host name for each line, and the location that resolved the name."""
 
 from __future__ import annotations
 
@@ -59,7 +59,7 @@ def draw_host_table(
     t: Translator, section: ui.element, *, with_times: bool = True
 ) -> Callable[[Sequence[ResolvedHost]], None]:
     """Draws an empty table of lookups into `section`, which is hidden while it is empty. Returns the function that
-    fills the table. Leave out the times where the lookups are not read regularly."""
+    fills the table. If the caller does not read the lookups regularly, it should pass `with_times=False`."""
 
     def cells(host: ResolvedHost) -> tuple[str | Cell, ...]:
         title = join_markup(span(t.line(host.line)), span(host.type, "quiet block"))
@@ -95,7 +95,7 @@ def _result(t: Translator, host: ResolvedHost) -> Markup:
 
 
 def _source(t: Translator, host: ResolvedHost, *, with_time: bool) -> Markup:
-    """Who resolved the host, and when."""
+    """Which location resolved the host, and when."""
     parts = [span(t.location(host.location or "–"))]
     if host.by_subnet:
         parts.append(span(t("with a client subnet"), "quiet block"))
@@ -107,7 +107,8 @@ def _source(t: Translator, host: ResolvedHost, *, with_time: bool) -> Markup:
 
 
 def _notes(t: Translator, hosts: Sequence[ResolvedHost]) -> list[str]:
-    """What the table does not say, each once: why lookups fail, denied destinations, and lines without a result."""
+    """The notes below the table, without duplicates: why lookups fail, which destinations are denied, and which lines
+    have no result of their own."""
     notes = []
     for host in hosts:
         parameters = _parameters(host)

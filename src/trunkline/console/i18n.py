@@ -60,8 +60,8 @@ ENGLISH_REASONS = {
     **TEMPLATES,
     "choose_prefix": "choose another prefix for the names",
 }
-"""The English templates of reasons. One is replaced: its usual text names a command-line option, and the console has
-an input field instead."""
+"""The English templates of reasons. `choose_prefix` gets another text, because its usual text mentions a command-line
+option, and the console has an input field instead."""
 
 REASONS: Mapping[str, Mapping[str, str]] = {"en": ENGLISH_REASONS, "zh": CHINESE_REASONS}
 """Language → reason code → template."""
@@ -108,7 +108,7 @@ class Translator:
 
     @cached_property
     def _reasons(self) -> Language:
-        """Writes reasons in the user's language. Each formatter writes the parameters that have its name."""
+        """Turns reasons into text in the user's language. A formatter's key is the name of the parameter it formats."""
         formatters = {**ENGLISH.shown, **dict.fromkeys(("line", "lines", "carrier"), self.line)}
         formatters["at"] = self.time
         if self.language == "zh":

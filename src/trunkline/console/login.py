@@ -102,7 +102,7 @@ def draw_login(t: Translator, then: str, refusal_text: str, provider: str) -> No
 
 
 def draw_sign_in_link(t: Translator, provider: str, then: str) -> None:
-    """Draws the link to the identity provider. It is no form, because forms may not lead to other sites."""
+    """Draws the link to the identity provider. A form would not work: forms may not lead to other sites."""
     target = f"{START_PATH}?then={quote(then, safe='')}"
     ui.link(t("Log in with {provider}", provider=provider), target).classes("sign-in")
 
@@ -125,7 +125,7 @@ def _login_error(url: str, secret: str, address: str) -> Reason | None:
         with Client(url, secret or None, timeout=10) as client:
             client.act_for(address)
             with suppress(NotFound, Forbidden):  # an older node lacks the route, and a wrong role is explained below
-                client.record_login()  # first, so that the node's audit log has refused logins too
+                client.record_login()  # called first, so that the node's audit log also records refused logins
             user = client.me()
             if user.permissions and "POST /logins" not in user.permissions.routes:
                 return Reason("token_cannot_log_in", role=user.role)

@@ -19,10 +19,10 @@ UNLESS_UNSAVED_SCRIPT = f"hasUnsavedInput() || {GO_TO_LOGIN_SCRIPT}"
 
 
 def watch_login(ctx: PageContext) -> None:
-    """Sends the page to the login page when the node no longer accepts its token.
+    """Sends the browser to the login page when the node no longer accepts the user's token.
 
-    The page of a user who has signed in stays if it has unsaved input. The user signs in again in another tab, and
-    `resume_tabs` passes the new token to this page.
+    If the user signed in through an identity provider and has unsaved input, the page stays open instead. The user
+    then signs in again in another tab, and `resume_tabs` passes the new token to this page.
     """
     storage = browser_storage()
     banner = _draw_banner(ctx) if ctx.user.issuer else None
@@ -32,7 +32,8 @@ def watch_login(ctx: PageContext) -> None:
         nonlocal has_ended
         if banner:
             banner.set_visibility(state.is_unauthorized)
-        if state.is_unauthorized and state.error and not (banner and has_ended):
+        was_banner_shown = banner is not None and has_ended
+        if state.is_unauthorized and state.error and not was_banner_shown:
             is_revoked_sign_in = banner and state.error.code == "token_unknown"
             reason = Reason("sign_in_ended") if is_revoked_sign_in else reason_for_ended_login(state.error)
             if LOGIN in storage:  # otherwise the user has logged out, and needs no reason
@@ -61,7 +62,7 @@ async def log_out(ctx: PageContext) -> None:
         try:
             await ctx.call(ctx.client.sign_out)
         except Unauthorized:
-            pass  # it has ended already
+            pass  # the login has ended already
         except TrunklineError as error:
             storage[REFUSED] = Reason("sign_out_not_stored", cause=reason_of(error)).as_json()
     log_out_all_tabs()

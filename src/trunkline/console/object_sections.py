@@ -175,7 +175,7 @@ def draw_results(session: DraftSession, id: DocumentId) -> Update | None:
 
 
 def draw_utilisation(session: DraftSession, id: DocumentId) -> Update:
-    """The utilisation that the server of an address states. It is hidden unless a monitor has a `load_header`."""
+    """Draws the utilisation reported by an address's server. Hidden unless a monitor has a `load_header`."""
     t = session.ctx.t
     section = ui.context.slot.parent.set_visibility(False)
     Text("h3", t("Load that the server states"))

@@ -6,13 +6,14 @@ from dataclasses import dataclass
 from pathlib import Path
 
 CPU_SHARE = 0.3
-"""The share of the machine's idle processor time that reading and updating pages may use."""
+"""The share of the machine's idle processor time that may be spent on reading the node's state and updating pages."""
 
 MIN_IDLE_SHARE = 0.01
 """The lower limit of the measured idle share, which avoids a division by zero."""
 
 PROC_STAT = Path("/proc/stat")
-"""Its first line has the processor time of all cores together, with a column for each kind of use; see proc_stat(5)."""
+"""The first line of this file has the processor time of all cores together, with a column for each kind of use; see
+proc_stat(5)."""
 
 TIME_COLUMNS = 8
 """How many columns of PROC_STAT add up to the total time. The later columns count time that these already include."""

@@ -110,7 +110,7 @@ class PageContext:
         return permissions is None or kind in permissions.writable_kinds
 
     def may_change_object(self, document: Document | None) -> bool:
-        """Whether the user may write this object. A zone must belong to the user's teams as a whole."""
+        """Whether the user may write this object. For a zone, all names in it must belong to the user's teams."""
         if document is None or not self.may_change(document.kind):
             return False
         if document.kind == "zone":
@@ -118,15 +118,18 @@ class PageContext:
         return self.acts_for(team_of(document, self.state.name_owners))
 
     def acts_for(self, team: str | None) -> bool:
-        """Whether the user's teams leave the objects of this team to the user. None stands for shared objects."""
+        """Whether the user may act for `team`: the user is in that team, or is not limited to any teams.
+
+        A `team` of None stands for shared objects.
+        """
         return not self.user.teams or team in self.user.teams
 
     def owns_name(self, name: str) -> bool:
-        """Whether the user's teams leave this DNS name to the user."""
+        """Whether the user may act for the team that owns this DNS name."""
         return self.acts_for(self.state.name_owners.team_of(name))
 
     def owns_zone(self, name: str) -> bool:
-        """Whether the user's teams leave this DNS name and all names below it to the user."""
+        """Whether the user may act for every team that owns this DNS name or a name below it."""
         return all(map(self.acts_for, self.state.name_owners.teams_within(name)))
 
     def may_use(self, route: str) -> bool:
@@ -216,7 +219,7 @@ class PageContext:
         message.move(target_index=buttons_index)
 
     def on_update(self, listener: Listener) -> None:
-        """Calls `listener` with the current state, and with each new one while a browser shows the page.
+        """Calls `listener` with the current state. While a browser shows the page, also calls it with each new state.
 
         A browser that reconnects, for example after the computer slept, gets the newest state when it is back.
         """
@@ -293,7 +296,7 @@ def client_host(request: Request) -> str:
 
 
 def translator_for(request: Request) -> Translator:
-    """A translator for the language that the user chose, or else the browser's language, and for its time zone."""
+    """A translator with the browser's time zone. Its language is the user's choice, or else the browser's language."""
     language = browser_storage().get("language") or preferred_language(request.headers.get("accept-language", ""))
     time_zone = unquote(request.cookies.get(TIME_ZONE_COOKIE, ""))
     return Translator(language, zone_of(time_zone))

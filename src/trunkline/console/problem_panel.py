@@ -25,7 +25,7 @@ from trunkline.console.teams import if_addresses_are_owned
 from trunkline.results.problems import ListedProblem, ProblemList
 
 MAX_COLLAPSED_ROWS = 6
-"""How many problems are shown at first, unless more are critical."""
+"""How many problems are shown at first. Critical problems are shown even beyond this number."""
 
 MAX_ROWS = 1000
 """How many problems are read after "Show more"."""
@@ -134,7 +134,7 @@ def _draw_row(ctx: PageContext) -> Callable[[ListedProblem], None]:
 
 
 def _draw_actions(ctx: PageContext, problem: ListedProblem) -> None:
-    """The buttons for a problem of a single address. With several, the details link to each of them."""
+    """Draws the buttons if the problem concerns exactly one address. For several addresses, the details have links."""
     if len(problem.addresses) == 1 and ctx.may_change("override"):
         with if_addresses_are_owned(ctx, problem.addresses):
             _draw_buttons(ctx, problem)

@@ -132,7 +132,7 @@ def _terminate_when_stdin_closes() -> None:
 def _open_port(address: tuple[str, int], timeout: float) -> socket.socket:
     """Opens the listening socket. If that fails, tries again for `timeout` seconds, and then raises AddressInUse.
 
-    The socket is opened before the server starts, so that clients can connect as soon as the log names the address.
+    The socket is opened before the server starts, so that clients can connect as soon as the address is logged.
     """
     host, _ = address
     is_ipv6 = ":" in host

@@ -1,4 +1,4 @@
-"""Readers of what pages show. Each reads from the node once for all pages of a feed, and is thread-safe."""
+"""Thread-safe readers of the data that pages show. Each reads from the node once for all pages of a feed."""
 
 from __future__ import annotations
 
@@ -110,7 +110,7 @@ class NodeReader:
                 documents |= stored_documents(fetched.body.documents)
                 rows |= _rows_by_id(fetched.body.status)
                 revision = fetched.revision
-        for zone in zones:  # the route for dependencies has no zones
+        for zone in zones:  # the API route for dependencies does not return zones
             with suppress(NotFound):
                 documents |= stored_documents({"zones": [self._client.get("zone", zone).body]})
         return replace(state, revision=revision, documents=documents, rows=rows)
@@ -160,12 +160,13 @@ class Meter:
         """The node's time and its count of queries, the oldest first."""
 
     def read(self) -> float | None:
-        """Queries per second in the last minute, as far as it was read; None at first. Raises TrunklineError."""
+        """Queries per second, averaged over the samples of the last minute. None until there are two samples. Raises
+        TrunklineError."""
         with self._lock:
             if time.monotonic() - self._read_at >= RATES_LIFETIME:
                 now = self._client.traffic()
                 self._read_at = time.monotonic()
-                # A higher count is from before a restart.
+                # A sample with a higher count than the current one is from before a restart of the node.
                 self._samples = [
                     (at, count)
                     for at, count in self._samples
@@ -195,7 +196,7 @@ class RecentActivityReader:
         self._client = client
         self._lock = Lock()
         self._switches_read_for = -1.0
-        """The `read_at` of the state whose changes of answers have been read completely; -1 if there is none."""
+        """The `read_at` of the state for which the log of changed answers was read completely; -1 if there is none."""
         self._revision = -1
         self._recent = RecentActivity()
 

@@ -181,8 +181,8 @@ def matching_documents(reader: NodeReader, state: ConsoleState, text: str) -> li
 def _containing(reader: NodeReader, state: ConsoleState, kind: str, text: str) -> list[Match]:
     """The first documents of a kind that contain the text.
 
-    If more than MAX_RESULTS contain it, the best matches may be missing from those. So a second request fetches the
-    documents whose names begin with the text.
+    If more than MAX_RESULTS documents contain the text, the first request may miss the best matches. So a second
+    request fetches the documents whose names begin with the text.
     """
     order = "" if kind == "zone" else "key"
     page = reader.statuses(state.read_at, TYPES[kind], limit=MAX_RESULTS, order=order, contains=text)
@@ -197,7 +197,10 @@ def _containing(reader: NodeReader, state: ConsoleState, kind: str, text: str) -
 
 
 def _just_before(text: str) -> str:
-    """A text that sorts directly before `text` in the order of code points: "wwv" and the last code point for "www"."""
+    """A text that sorts directly before `text` in the order of code points.
+
+    For "www", that is "wwv" followed by the highest code point.
+    """
     previous_code_point = ord(text[-1]) - 1
     if previous_code_point in SURROGATES:
         previous_code_point = SURROGATES.start - 1

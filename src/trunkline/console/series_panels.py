@@ -34,7 +34,7 @@ MAX_CURVES = 6
 """The maximum number of curves in a chart. If there are more client lines, the last curve sums up the smaller ones."""
 
 MAX_SERIES = 100
-"""The maximum number of lines that are read for a chart."""
+"""The maximum number of client lines that are read for a chart."""
 
 MAX_EVENTS = 200
 """The maximum number of log entries that are read for a chart."""
@@ -281,8 +281,11 @@ def changes(log: Iterable[LoggedSwitch], t: Translator) -> list[Mark]:
 
 
 def uptime_strip(t: Translator, uptime: Values) -> tuple[Markup, ...]:
-    """A coloured strip of the uptime along the time axis of the chart above it, and a sentence with the share of checks
-    after which the address was up."""
+    """A coloured strip of the uptime, and a sentence with the uptime as a percentage.
+
+    The strip follows the time axis of the chart above it. The percentage is the share of checks after which the address
+    was up.
+    """
     measured_values = [value for value in uptime if value is not None]
     share = 100 * sum(measured_values) / len(measured_values) if measured_values else 0.0
     if any(value < 1 for value in measured_values):

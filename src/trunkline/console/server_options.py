@@ -99,7 +99,8 @@ class _Form:
             self._readers[path] = lambda: read_group_rules(rules_input.value or "")
             return rules_input
         draw = self.fields.lines if schema.type == "array" or field_name == "ca_certificate" else self.fields.text
-        # The placeholder shows the default. A list shows it as its value, because an empty input is an empty list.
+        # If the value is the default, the input stays empty and its placeholder shows the default. A list is always
+        # filled in, because an empty input would mean an empty list.
         text = input_text(value) if value != schema.default or schema.type == "array" else ""
         text_input = draw(path, label, value=text, hint=hint)
         text_input.props("stack-label")
@@ -135,7 +136,7 @@ def group_rules_text(rules: Json) -> str:
 
 
 def read_group_rules(text: str) -> Json:
-    """The opposite of `group_rules_text`. The name of a group may contain `=` and commas, as those of LDAP do."""
+    """The opposite of `group_rules_text`. A group's name may contain `=` and commas, as LDAP names do."""
     rules = []
     for line in read_lines(text):
         match = GROUP_RULE.fullmatch(line)

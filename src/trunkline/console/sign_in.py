@@ -1,9 +1,9 @@
-"""The way of a browser to the identity provider and back.
+"""The redirects that take a browser to the identity provider and back.
 
     /sign-in/start ──► provider ──► /sign-in/return ──► /sign-in/finish ──► the page that the user wanted
 
-Browsers withhold `SameSite=Strict` cookies on the return from another site. So the return only shows a page that
-forwards to the last step, which is then a request from the console's own site, with its cookies.
+Browsers withhold `SameSite=Strict` cookies when they return from another site. So /sign-in/return only shows a page
+that forwards to /sign-in/finish. That second request comes from the console's own site, so it carries the cookies.
 """
 
 from __future__ import annotations
@@ -38,13 +38,16 @@ MAX_TARGET_LENGTH = 1500
 """The longest path to return to. It must fit into a cookie."""
 
 REQUEST_TIMEOUT = 30.0
-"""Seconds that the node may take, which sends up to four requests to the provider."""
+"""Seconds to wait for the node's response. The node may first have to send up to four requests to the provider."""
 
 NOT_STORED = {"cache-control": "no-store"}
 
 
 class Pending(NamedTuple):
-    """What a browser keeps in a cookie while it is at the provider. No console keeps anything, so any can finish."""
+    """What a browser keeps in a cookie while it is at the provider.
+
+    The console itself stores nothing about a pending sign-in, so any console can finish it.
+    """
 
     verifier: str = ""
     console_url: str = ""
@@ -54,7 +57,8 @@ class Pending(NamedTuple):
 async def forward_to_finish(request: Request) -> Response:
     """Responds to the return from the provider.
 
-    This route must be outside the framework, which would take the browser for a new one and replace its cookie.
+    This route must be outside the framework. The request has no cookies, so the framework would treat the browser as a
+    new visitor and replace its cookie.
     """
     target = escape(f"{FINISH_PATH}?{urlencode(request.query_params.multi_items())}")
     head = f'<title>trunkline</title><meta http-equiv="refresh" content="0; url={target}">'
@@ -62,7 +66,7 @@ async def forward_to_finish(request: Request) -> Response:
 
 
 def sign_in_routes(url: str) -> APIRouter:
-    """The first and the last step. `url` is the URL of the node's API."""
+    """The routes /sign-in/start and /sign-in/finish. `url` is the URL of the node's API."""
     router = APIRouter()
 
     async def call_node(request: Request, work: Callable[[Client], T]) -> T:
@@ -109,7 +113,7 @@ def sign_in_routes(url: str) -> APIRouter:
 
 
 def _cookie(state: str) -> str:
-    """The name of the cookie of one sign-in. A browser that has not begun the sign-in with this state lacks it."""
+    """The name of the cookie for the sign-in with this `state`. Only the browser that began it has that cookie."""
     return "sign_in_" + re.sub(r"[^A-Za-z0-9_-]", "", state)
 
 

@@ -47,7 +47,7 @@ def draw_teams(ctx: PageContext) -> None:
 
 
 async def _edit_team(ctx: PageContext, name: str = "") -> None:
-    """Opens the form for the team of that name, or for a new one."""
+    """Opens the form of the team `name`. Without a name, opens the form for a new team."""
     t = ctx.t
 
     def draw(fields: Fields, team: Team) -> Callable[[], Json]:

@@ -28,7 +28,8 @@ from trunkline.results.documents import RecordedChange
 class TeamFilter:
     """The input that limits a list to one team. Without teams, it draws nothing.
 
-    It starts with the user's own team, unless the page's URL has parameters: a link shows what it promises.
+    If the page's URL has no parameters, the user's own team is preselected. Otherwise the URL alone decides, so that a
+    link shows the same list to every user.
     """
 
     def __init__(self, ctx: PageContext, on_change: Callable[[], None]) -> None:
@@ -50,11 +51,12 @@ class TeamFilter:
 
     def for_url(self) -> dict[str, str]:
         """The filter as a parameter of the page's URL."""
+        # Nothing reads `teams`. It only keeps the URL from being empty, which would preselect the user's own team.
         return self.for_api() or ({"teams": "all"} if self._is_member else {})
 
 
 def team_choices(ctx: PageContext) -> dict[str, str]:
-    """The teams that the user may give an object, each with its label. Empty if there are no teams."""
+    """The teams to which the user may assign an object, each with its label. Empty if there are no teams."""
     names = {name: name for name in sorted(ctx.state.of_kind(Team)) if ctx.acts_for(name)}
     return {"": ctx.t("None: shared by all teams"), **names} if names and not ctx.user.teams else names
 
@@ -71,11 +73,13 @@ def draw_team_choice(ctx: PageContext, fields: Fields, team: str | None = None) 
 
 def with_team(t: Translator, summary: str, team: str | None) -> str:
     """The text below an object's name in a list, followed by its team if it has one."""
-    return f"{summary} · " + t("team {team}", team=team) if team else summary
+    if not team:
+        return summary
+    return f"{summary} · " + t("team {team}", team=team)
 
 
 def draw_owner_note(ctx: PageContext, team: str | None) -> None:
-    """Shows the member of a team why an object of `team` offers no changes. None stands for a shared object."""
+    """If the user may not act for `team`, says why the object cannot be changed. None stands for a shared object."""
     if ctx.acts_for(team):
         return
     if team:
@@ -85,12 +89,12 @@ def draw_owner_note(ctx: PageContext, team: str | None) -> None:
 
 
 def if_addresses_are_owned(ctx: PageContext, names: Collection[str]) -> AbstractContextManager[object]:
-    """Members of teams see what is drawn within this block only if all these addresses are theirs."""
+    """A context manager that hides its content from members of teams, unless their teams own all these addresses."""
     return _shown_to_teams_if(ctx, partial(_owns_addresses, ctx, names))
 
 
 def if_changes_are_owned(ctx: PageContext, changes: Collection[RecordedChange]) -> AbstractContextManager[object]:
-    """Members of teams see what is drawn within this block only if all these changes concern what they own."""
+    """A context manager that hides its content from members of teams, unless their teams own all that was changed."""
 
     async def are_owned() -> bool:
         object_changes = [change for change in changes if change.kind not in OPERATIONS]
@@ -135,7 +139,7 @@ def _owns_change(ctx: PageContext, change: RecordedChange) -> bool:
 
 
 def _owns_changed_records(ctx: PageContext, change: RecordedChange) -> bool:
-    """Whether a change of a zone concerns only records, and only those at the user's names."""
+    """Whether a change of a zone concerns only records, and the user's teams own the names of all those records."""
     before = change.before
     after = change.after
     if before is None or after is None or (before.keys() | after.keys()) - {"name"} != {"records"}:

@@ -33,7 +33,7 @@ MAX_LISTED = 50
 """How many documents of a write are read. The others are only counted."""
 
 MAX_DELIVERY_DELAY = 2 * 3600
-"""The results of an alert's delivery are looked for up to this many seconds after the alert."""
+"""How many seconds after an alert the log is still searched for the alert's deliveries."""
 
 MAX_FOLDED = 1000
 """How many entries of flapping addresses are folded. Older ones are listed one by one, so that reading ends soon."""
@@ -60,7 +60,7 @@ class Entry:
     """An entry of a log. `number` is unique within its log; in the history, it is the revision.
 
     `undone` are the listed changes that an undo of the entry would revert. Only writes have any. `flapping` is the
-    name of the flapping address that caused the entry, and `begins_flapping` marks the first alert about that.
+    name of the flapping address that caused the entry, and `begins_flapping` marks the alert that starts the flapping.
     """
 
     log: str
@@ -93,7 +93,7 @@ def read_timeline(
 
 
 def _with_causes(entries: Iterable[Entry]) -> Iterator[Entry]:
-    """Attributes changes of health and answers to a flapping address, if all alerts of their moment are about it."""
+    """Sets `flapping` on changes of health and of answers, if all alerts with the same timestamp are about flapping."""
     for _, group in groupby(entries, key=lambda entry: entry.at):
         simultaneous = [*group]
         causes = {entry.flapping for entry in simultaneous if entry.log == "alerts"}
@@ -127,7 +127,10 @@ def _fold_flaps(entries: Iterable[Entry], limit: int) -> list[Entry]:
 
 
 def _as_one_entry(entries: Sequence[Entry]) -> Entry:
-    """One entry for those of a row. It has the number of the oldest, so that it stays open when more are added."""
+    """Combines the entries of a row into one entry.
+
+    The result has the number of the oldest entry, so that an expanded row stays expanded when newer entries are added.
+    """
     newest = entries[0]
     oldest = entries[-1]
     if len(entries) == 1:
@@ -173,7 +176,8 @@ def _alerts(client: Client, query: Query) -> Iterator[Entry]:
 
 
 def _as_flap(entry: Entry, alert: LoggedAlert) -> Entry:
-    """The entry of an alert, marked if the alert says that an address is flapping, or was not sent because it is."""
+    """Sets `flapping` on the entry of an alert if the alert reports that an address is flapping, or if the alert was
+    not sent because the address is flapping."""
     address = alert.key if alert.kind == "address" else next(iter(alert.follows), "")
     if alert.not_sent and alert.not_sent.code == "unsent_while_flapping":
         return replace(entry, flapping=address)

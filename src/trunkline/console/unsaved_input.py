@@ -1,4 +1,4 @@
-"""Scripts that keep what users type: until it is saved, and when the connection is lost."""
+"""Scripts that protect unsaved input, both when the user leaves the page and when the connection is lost."""
 
 from __future__ import annotations
 

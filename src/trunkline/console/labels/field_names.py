@@ -83,7 +83,7 @@ def translated_change(t: Translator, kind: str, change: FieldChange) -> FieldCha
 
 
 def field_title(t: Translator, kind: str, path: str) -> str:
-    """The label of a top-level field or of a setting. Returns `path` itself in English, and if there is no label."""
+    """The label of a top-level field or of a setting. In English, or without a label, the result is `path`."""
     if t.language == "en":
         return path
     if form_field := _FORM_FIELDS.get((kind, path)):

@@ -84,7 +84,8 @@ def has_host_name(values: Values) -> bool:
 
 
 def without_hidden_flatten(values: Values) -> Values:
-    """The content of a form without `flatten` if that switch is hidden, because only a domain name can be flattened."""
+    """Removes `flatten` from the content of a form if that switch is hidden. The switch is hidden unless the endpoint
+    is a domain name, because only a domain name can be flattened."""
     return {name: value for name, value in values.items() if name != "flatten" or has_host_name(values)}
 
 

@@ -1,4 +1,4 @@
-"""The labels of the settings of nodes, of their groups and of their choices."""
+"""The labels for the node settings: for each setting, for each group of settings, and for the values to choose from."""
 
 from __future__ import annotations
 

@@ -40,7 +40,7 @@ PROTOCOLS = {"http": "HTTP", "https": "HTTPS", "tcp": "TCP", "ping": "Ping"}
 
 
 class NewDomainForm:
-    """Creates a disabled access domain with all its objects in one write, and then calls `created` with it."""
+    """Creates a disabled access domain and all its objects in one write. Then passes the access domain to `created`."""
 
     def __init__(self, ctx: PageContext, created: Callable[[AccessDomain], None]) -> None:
         self._ctx = ctx
@@ -149,7 +149,7 @@ class NewDomainForm:
             raise DocumentError([Problem("", field, reason_of(error))]) from None
 
     def _check_fields(self) -> dict[str, Json]:
-        """The fields of the monitor; empty if the user wants none."""
+        """The fields of the monitor; empty if the user wants no monitor."""
         values = {"protocol": self._protocol.value}
         if self._port.visible:
             values["port"] = read_number(self._port.value)
@@ -175,9 +175,8 @@ class NewDomainForm:
                 raise field_error("zone", t("{name} is not in the zone {zone}.", name=name, zone=zone))
             new_zone = new_zone.with_change(Change(None, self._name_server.zone(zone)))
         inputs = self._own_pools if self._scenario == EMPTY else self._scenario_inputs
-        return (
-            await inputs.draft({"name": name, "type": self._type.value, "zone": zone}, self._check_fields()) | new_zone
-        )
+        draft = await inputs.draft({"name": name, "type": self._type.value, "zone": zone}, self._check_fields())
+        return draft | new_zone
 
     async def _preview(self) -> tuple[Draft, ConsoleState] | None:
         """Shows what would be created, or the errors. Returns the draft and the existing objects that it uses."""

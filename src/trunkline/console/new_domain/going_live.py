@@ -23,8 +23,8 @@ from trunkline.results.status import AddressStatus
 
 
 class GoingLive:
-    """Shows the health of the servers and a button that enables the access domain. Once that is enabled, it also shows
-    the answers and the records to add elsewhere."""
+    """Shows the health of the servers and a button that enables the access domain. Once the access domain is
+    enabled, also shows its answers and the records that the user must add in other zones."""
 
     def __init__(self, ctx: PageContext, domain: AccessDomain) -> None:
         self._ctx = ctx
@@ -50,7 +50,7 @@ class GoingLive:
             ui.link(t("Probe"), page_url("/probe", {"name": self._queried_name, "type": domain.type}))
 
     async def start(self) -> None:
-        """Draws the records to add, and follows the node."""
+        """Draws the records to add, and from then on updates the page when the node's state changes."""
         t = self._t
         zone = await hosted_zone(self._ctx, self._domain.name)
         records, without_address = await delegation_records(self._ctx, zone)
@@ -87,7 +87,7 @@ class GoingLive:
         return Cell(self._t.line(row.line), tag="th"), Cell(row.asker, "mono"), Cell(answer, "answer")
 
     async def _enable(self) -> None:
-        """Enables the access domain. Shows a preview first if that has warnings, or replaces records of the zone."""
+        """Enables the access domain. If this causes warnings or replaces records of the zone, shows a preview first."""
         ctx = self._ctx
         fetched = await ctx.get(AccessDomain, self._id.key)
         enabled = fetched.body.model_copy(update={"enabled": True})

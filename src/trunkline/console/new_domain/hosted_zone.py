@@ -29,8 +29,8 @@ async def hosted_zone(ctx: PageContext, name: str) -> str:
 
 
 async def delegation_records(ctx: PageContext, zone: str) -> tuple[list[str], list[str]]:
-    """The NS and glue records for the parent zone, as the node answers them, and the name servers inside the zone
-    that have no address. Raises TrunklineError."""
+    """Returns two lists. The first has the NS and glue records to add to the parent zone, taken from the node's
+    answers. The second has the name servers that are inside `zone` and have no address. Raises TrunklineError."""
 
     async def answer(name: str, type_: str) -> tuple[str, ...]:
         (row,) = await ctx.call(ctx.client.probe, name, type_, ["default"])

@@ -43,8 +43,8 @@ class OwnPools:
         return [document for document in documents if isinstance(document, Address) and not document.monitors]
 
     async def draft(self, domain: Mapping[str, Json], check: Mapping[str, Json]) -> Draft:
-        """The access domain and its new objects. Unless `check` is empty, a new monitor with these fields checks the
-        new addresses that have none. Raises TrunklineError."""
+        """The access domain and its new objects. `check` holds the fields of a monitor. Unless it is empty, that
+        monitor is created too, and checks the new addresses that have no monitor yet. Raises TrunklineError."""
         document = parse_document(KIND, {**self.values, "name": domain["name"]})
         if await self._exists(DocumentId.of(document)):
             raise field_error("name", self._ctx.t("This name is already in use."))

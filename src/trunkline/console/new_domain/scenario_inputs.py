@@ -72,7 +72,8 @@ MORE_FIELDS = (
 
 
 class ScenarioInputs:
-    """The inputs of all scenarios. Only those of the chosen one are visible, so typed text survives another choice."""
+    """The inputs of all scenarios. Inputs that the chosen scenario does not use are hidden instead of deleted, so typed
+    text is kept when the user switches scenarios."""
 
     def __init__(self, ctx: PageContext, fields: Fields, changed: Callable[[], None]) -> None:
         self._ctx = ctx
@@ -116,8 +117,8 @@ class ScenarioInputs:
             self._more.props("open")
 
     async def draft(self, domain: Mapping[str, Json], check: Mapping[str, Json]) -> Draft:
-        """The objects of the scenario. `domain` has name, type and zone, `check` the fields of the monitor. Raises
-        TrunklineError."""
+        """The objects of the scenario. `domain` holds the name, type and zone. `check` holds the fields of the
+        monitor. Raises TrunklineError."""
         values = {name: parse_input(self._schemas[name], self._inputs[name].value) for name in self._visible_names()}
         values["pool_names"] = items_of(self._inputs["pool_names"].value)  # a name may contain spaces
         parameters = {name: value for name, value in values.items() if value not in (None, [])}
@@ -130,7 +131,8 @@ class ScenarioInputs:
         except DocumentError as error:
             if not any(problem.field == "prefix" for problem in error.problems):
                 raise
-        # The default prefix is the first label, and another zone has a name with the same first label.
+        # The default prefix is the first label of the domain name. It is taken, because a name in another zone has the
+        # same first label. So try again with the whole name and the type as the prefix.
         return await self._dry_run({"prefix": f"{domain['name']} {domain['type']}", **parameters})
 
     def _visible_names(self) -> list[str]:

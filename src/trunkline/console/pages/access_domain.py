@@ -175,7 +175,7 @@ def _chosen_names(reason: Reason) -> Iterator[str]:
 
 
 class Panel:
-    """The details of a card, shown beside the graph, or on phones instead of the graph.
+    """The details of a card. The panel is shown beside the graph; on phones, it replaces the graph.
 
     `open` shows a card and `show` updates it. Each of the `parts` draws a section for a document, and returns the
     function that updates that section.

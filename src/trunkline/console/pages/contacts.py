@@ -30,7 +30,8 @@ URL_FIELD = "channels.0.url"
 
 
 async def build(ctx: PageContext) -> None:
-    """Builds the page. The URLs of contacts contain secrets, so only admins see all, and teams their own."""
+    """Builds the page. The URLs of contacts contain secrets, so only admins see all contacts, and a team sees only its
+    own contacts."""
     if ctx.may_change(ContactGroup.kind):
         Contacts(ctx)
         ContactForm(ctx)

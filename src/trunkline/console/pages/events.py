@@ -36,8 +36,8 @@ LOG_DELAY = 1.0
 """Seconds after a change until the logs are read a second time: the node changes its answers first and logs later."""
 
 REREAD_PERIOD = 900.0
-"""When a search is repeated after a change, the entries of this many seconds before the last read are read again. They
-can still change, because the delivery of an alert is retried for this long."""
+"""When a search is repeated after a change, it goes back this many seconds before the time of the last read. Entries in
+that period can still change, because the delivery of an alert is retried for this long."""
 
 SECTIONS = {"": "Overview", "alerts": "Alerts", "switches": "Answers", "standings": "Health", "writes": "Configuration"}
 """Name of the log → title of its section."""
@@ -116,7 +116,7 @@ class _Timeline:
         self._second_read = asyncio.get_running_loop().call_later(LOG_DELAY, self._refresh.request)
 
     def _restart(self) -> None:
-        """Reads the entries for the new inputs, and keeps these in the URL, so that users can share it."""
+        """Reads the entries for the new inputs. Also puts the inputs into the URL, so that users can share the list."""
         query = self._query()
         times = {name: utc_time(at) for name, at in (("since", query.since), ("until", query.until)) if at is not None}
         log = "" if self._logs == OVERVIEW else self._logs[0]

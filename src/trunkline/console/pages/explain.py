@@ -165,7 +165,8 @@ def explain_graph(t: Translator, explanation: Explanation) -> Graph:
 def _line_card(t: Translator, explanation: Explanation, line: str) -> Card:
     id = DocumentId("line", line)
     line_of_host = explanation.hosts[0].line if explanation.hosts else None
-    deciding_line = explanation.line or line_of_host or explanation.asker_lines[0]  # the last is the most specific
+    # `asker_lines` begins with the most specific line.
+    deciding_line = explanation.line or line_of_host or explanation.asker_lines[0]
     if line == deciding_line:
         return Card(id, t.line(line), SELECTED, facts=(explanation.network,))
     return Card(id, t.line(line), NOT_SELECTED, facts=())

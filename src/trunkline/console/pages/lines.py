@@ -60,7 +60,8 @@ class _Table:
         ctx = self._ctx
         client = self._ctx.client
         versions = {ctx.state.status.line_table} if ctx.state.status else set()
-        # While this is empty, any new state causes another read: during this read, and after an error.
+        # While `_versions` is empty, any new state causes another read. It is empty during this read, and stays empty
+        # after an error.
         self._versions = set()
         try:
             table = await ctx.call(client.line_table)
@@ -122,13 +123,12 @@ def draw_client_lines(t: Translator, client: ClientLines) -> None:
     with draw_table(titles, name=title, caption=title):
         for layer in client.layers:
             used_fields = [span(field_name(t, field), "chip state-ok") for field in layer.holds]
+            unused_note = span(t("not used: higher layers take precedence"), "quiet")
             draw_row(
                 Cell(layer.layer, "mono", tag="th"),
                 facts_text(t, layer.says) or t("special-purpose network, on no line"),
                 Cell(layer.words or "–", "quiet"),
-                join_markup(*used_fields)
-                if used_fields
-                else span(t("not used: higher layers take precedence"), "quiet"),
+                join_markup(*used_fields) if used_fields else unused_note,
                 Cell(f"{layer.first} – {layer.last}", "mono quiet"),
             )
 
@@ -217,7 +217,7 @@ def draw_custom_lines(ctx: PageContext) -> None:
 
 
 async def _edit_line(ctx: PageContext, code: str = "") -> None:
-    """Opens the form for the line of that code, or for a new one."""
+    """Opens the form of the custom line `code`. Without a code, opens the form for a new line."""
     t = ctx.t
 
     def draw(fields: Fields, line: CustomLine) -> Callable[[], Json]:

@@ -107,7 +107,7 @@ def node_states(rows: Sequence[Member]) -> dict[str, State]:
     """The state of each node.
 
     A node at the newest revision has the state DIFFERS if its answers differ from those of most nodes at that revision.
-    In a tie, the primary decides.
+    In a tie, the answers of the primary count as the usual ones.
     """
     newest_revision = max((node.published for node in rows), default=0)
     primary_first = sorted(rows, key=lambda node: node.role != "primary")  # in a tie, Counter prefers the first digest

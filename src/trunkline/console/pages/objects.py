@@ -44,8 +44,8 @@ LATENCIES_INTERVAL = 2.0
 
 
 UNAVAILABLE = "unavailable"
-"""The code of the filter for objects that are enabled but not available, for any reason. The codes of the other
-filters are those of states."""
+"""The code of the filter for objects that are enabled but not available, for any reason. Each other filter uses
+the code of the state that it selects."""
 
 
 class StateFilter(NamedTuple):
@@ -150,7 +150,8 @@ class ObjectPage:
             override = row.override if isinstance(row, AddressStatus) else None
             silence = state.of_kind(Silence).get(row.name) if isinstance(row, AddressStatus) else None
             is_in_reason = isinstance(row, AddressStatus) and "silenced" in row.reason.codes
-            note.show(*_override_note(t, override), _silence_note(t, silence) if silence and not is_in_reason else "")
+            silence_note = _silence_note(t, silence) if silence and not is_in_reason else ""
+            note.show(*_override_note(t, override), silence_note)
             note.set_visibility(bool(note.markup))
 
         return show
@@ -196,7 +197,7 @@ def _silence_note(t: Translator, silence: Silence) -> Markup:
 
 
 async def rename_object(ctx: PageContext, id: DocumentId) -> None:
-    """Renames a pool, an address or a monitor together with all references to it, and opens its new page."""
+    """Renames a pool, an address or a monitor, updates all references to it, and opens its page under the new name."""
     t = ctx.t
     kind, name = id
 
@@ -342,7 +343,7 @@ class ObjectTable:
 
 
 def _referrer_links(kind: str, row: ObjectStatus) -> Markup:
-    """Links to the first documents that use the object, and the number of the others."""
+    """Links to the first few documents that use the object, followed by `+N` if N more documents use it."""
     referrer_kind = USER_KINDS[kind]
     referrers = NO_REFERRERS if isinstance(row, DomainStatus) else row.referrers
     parts = [

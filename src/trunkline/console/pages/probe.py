@@ -39,7 +39,7 @@ class SameAnswer(NamedTuple):
 
 
 async def build(ctx: PageContext) -> None:
-    """Builds the page, which has two views: by line and by region. The regions are queried only while visible."""
+    """Builds the page, which has two views: by line and by region. Regions are queried only in their own view."""
     _Probe(ctx, await first_question(ctx))
 
 
@@ -197,7 +197,8 @@ def _line_names(t: Translator, lines: Sequence[str]) -> Markup:
 
 
 def _highlight_changes(key: object) -> Callable[[SameAnswer], object]:
-    """Returns a function that highlights the row being drawn for as long as its answer differs from the earlier one."""
+    """Returns the update function for the row that is being drawn. That function highlights the row while its answer
+    differs from the earlier answer."""
     row = ui.context.slot.parent
     return lambda group: row.classes(replace="" if group.previous is None else "updated")
 

@@ -52,7 +52,7 @@ again."""
 
 
 async def build(ctx: PageContext) -> None:
-    """Builds the section that the parameter `part` of the URL names, or else the first section."""
+    """Builds the section that is selected by the URL parameter `part`, or else the first section."""
     t = ctx.t
     section = ctx.query.get("part", "")
     if section == "channels":  # contacts have a page of their own
@@ -161,7 +161,7 @@ def _location_cells(t: Translator, location: LocationStatus) -> tuple[str | Cell
 
 
 async def edit_location(ctx: PageContext, name: str = "") -> None:
-    """Opens the form for the location of that name, or for a new one."""
+    """Opens the form of the location `name`. Without a name, opens the form for a new location."""
     t = ctx.t
 
     def draw(fields: Fields, location: Location) -> Callable[[], Json]:

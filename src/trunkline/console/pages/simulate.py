@@ -50,7 +50,7 @@ class _Choice:
         self.value = split(ctx.query.get(field, ""))
         with ui.element("div").classes("chosen"):
             Text("span", label, "quiet").props("aria-hidden=true")
-            if field != "cut":  # single paths come from links, and can only be removed
+            if field != "cut":  # "cut" holds ADDRESS:LINE pairs from the URL; users can remove pairs but not add any
                 Picker(ctx.t, label, self._suggest, self._add, ctx.t("Search"))
             self._chips = Chips(ctx.t, self._label, self._remove)
         self._chips.show(self.value)

@@ -58,7 +58,7 @@ class _ZonePage:
         self._domain_search = RefreshTask(self._search_domains, version="")
         self._zone_refresh = RefreshTask(self._read_current, ctx.state.revision)
         self._may_write = ctx.may_change_object(fetched.body)
-        """Whether the user may change the zone as a whole. A team may have only some of its records."""
+        """Whether the user may change the zone as a whole. A team may own only some of the zone's records."""
         self._is_secondary = bool(fetched.body.primaries)
         has_own_names = any(map(ctx.acts_for, ctx.state.name_owners.teams_within(fetched.body.name)))
         self._may_edit = ctx.may_change(Zone.kind) and has_own_names and not self._is_secondary
@@ -166,7 +166,7 @@ class _ZonePage:
         self._signing.request_for(state.revision)
 
     async def _read_current(self) -> None:
-        """Reads the zone, and shows the changes of other users. If this user has a draft, shows only a notice."""
+        """Reads the zone, and shows the changes of other users. If this user has a draft, shows a notice instead."""
         try:
             fetched = await self._ctx.get(Zone, self._draft.name)
         except NotFound:
@@ -288,8 +288,8 @@ class _ZonePage:
     async def _save_row(self, number: int, typed: RecordInput) -> TrunklineError | None:
         """Saves a row in the draft, after the node has checked it together with the rows that it could conflict with.
 
-        Returns None if the row was saved. Otherwise returns the error, and the row stays open. Problems of the other
-        rows are ignored.
+        Returns None if the row was saved. Otherwise returns the error, and the row stays in edit mode. Problems of the
+        other rows are ignored.
         """
         draft = self._draft.with_row(number, typed).with_related_rows(number)
         try:

@@ -88,7 +88,10 @@ async def _new_zone(ctx: PageContext) -> None:
 
 
 async def _harm_of(ctx: PageContext, zone: Zone) -> Harm | None:
-    """The harm of a new zone, which may hide records of its parent. The write refuses an invalid or existing zone."""
+    """The harm that creating the zone would do: a new zone can hide records of its parent zone.
+
+    Returns None for a zone that is invalid or exists already, because the write refuses such a zone anyway.
+    """
     try:
         plan = await ctx.call(ctx.client.plan, [zone])
     except (DocumentError, NotReady):

@@ -88,7 +88,7 @@ def draw_table(
 def draw_titles(titles: Sequence[str], numbers: Sequence[str] = ()) -> None:
     """Draws the head of a table. Columns of buttons have an empty title.
 
-    Phones show no head, but repeat the titles in each row. For that, the titles are also stored as CSS variables.
+    On phones the head is hidden and each row repeats the titles, so the titles are also stored as CSS variables.
     """
     table = ui.context.slot.parent.classes("many-columns" if len(titles) > 3 else "")
     for number, title in enumerate(titles, start=1):

@@ -219,12 +219,12 @@ ENTER_TAKES_SUGGESTION = """<script>
     best.click();
   }, true);
 </script>"""
-"""Makes Enter select the option of a searchable select that best matches the typed text. If the text has a dot, it must
+"""In a searchable select, makes Enter choose the option that best matches the typed text. A text with a dot must
 match the beginning of an option, so that Enter does not replace example.com with www.example.com."""
 
 
 def search_select(ctx: PageContext, select: ui.select, kind: str) -> None:
-    """Makes `select` offer the documents of that kind whose names contain the typed text.
+    """Makes `select` offer those documents of `kind` that have the typed text in their name.
 
     The selected names are always the first options, so that their positions do not change.
     """

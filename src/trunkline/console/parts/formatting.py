@@ -55,7 +55,7 @@ def document_title(t: Translator, kind: str, key: str) -> str:
 
 
 def shorten_list(items: Sequence[object]) -> str:
-    """The first items and the number of the others: `127.0.0.1, 127.0.0.2, 127.0.0.3, 127.0.0.4 +46`."""
+    """The first items, and how many more there are: `127.0.0.1, 127.0.0.2, 127.0.0.3, 127.0.0.4 +46`."""
     more = f" +{len(items) - MAX_LISTED}" if len(items) > MAX_LISTED else ""
     return ", ".join(map(str, items[:MAX_LISTED])) + more
 
@@ -63,7 +63,7 @@ def shorten_list(items: Sequence[object]) -> str:
 NEW_DOMAIN_PATH = "/domains/new"
 
 OBJECT_PATHS: Mapping[str, str] = {"pool": "/pools", "address": "/addresses", "monitor": "/monitors"}
-"""Kind → path of its list. The pages of its documents are below it."""
+"""Kind → path of the page that lists that kind. The page of each document is below that path."""
 
 _PATHS = {**OBJECT_PATHS, "access_domain": "/domains", "zone": "/zones"}
 

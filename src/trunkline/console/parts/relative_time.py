@@ -48,7 +48,7 @@ def ago(t: Translator, at: float, now: float | None = None) -> Markup:
 
 
 def duration(t: Translator, since: float, now: float | None = None) -> Markup:
-    """`for 12 s`, `for 5 min`, or after a day `since` and the date. The parameter `since` is Unix time."""
+    """How long something has lasted: "for 12 s", "for 5 min", or "since DATE" after a day. `since` is Unix time."""
     after_a_day = t("since {when}", when=format_time(t, since))
     return _relative(t, since, "lasting", DURATION_TEXTS, after_a_day, now)
 

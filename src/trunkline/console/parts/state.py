@@ -71,7 +71,7 @@ ALL_DOWN_RULES = (
     "empty",
     "as_if_up",
 )
-"""Rules of fallback answers while everything is down for a line."""
+"""The rules that give a fallback answer when everything is down for a line."""
 
 SKIPPING_STEPS = ("pool_down", "pools_down", "address_down", "addresses_down")
 """Steps of a choice that skip members which would otherwise be in the answer."""
@@ -126,7 +126,7 @@ def state_of(row: ObjectStatus | LoggedStatus) -> State:
 
 
 def _reduced_state(row: DomainStatus) -> State:
-    """The state of an access domain that has lost some of its servers, from what that means for its lines."""
+    """The state of an access domain that has lost some of its servers. It depends on how the loss affects the lines."""
     states = {line_state(answer) for answer in row.answers}
     if ALL_DOWN in states or row.reason.codes & DEAD_ENDS:
         return DOWN_FOR_SOME
@@ -157,7 +157,7 @@ def line_state(row: LineStatus) -> State:
     steps = [*_steps(row.reason)]
     if row.rule_name in ALL_DOWN_RULES or "nothing_for_line" in steps:
         return ALL_DOWN
-    # The steps that select the members which answer in place of the skipped ones.
+    # A step that directly follows a skipping step selects the members that replace the skipped members.
     replacing_steps = {
         step for previous, step in pairwise(steps) if previous in SKIPPING_STEPS and step not in SKIPPING_STEPS
     }

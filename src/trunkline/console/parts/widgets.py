@@ -49,7 +49,8 @@ def focus(element: ui.element) -> None:
 
 
 def on_page(action: Callable[P, Awaitable[object]]) -> Callable[P, Awaitable[None]]:
-    """Wraps a handler so that it runs in the context of the page, because its own element may be redrawn meanwhile."""
+    """Wraps a handler so that it runs in the context of the page instead of the element that triggered it. That element
+    may be redrawn while the handler runs."""
     content = ui.context.client.content
 
     @wraps(action)

@@ -25,8 +25,8 @@ from trunkline.results.documents import ChangeKind, Plan
 T = TypeVar("T")
 
 REFUSED = "refused_reason"
-"""The name of the entry in a page's storage that holds the IDs of the documents of the last refused write, and the
-reason that the user typed for that write."""
+"""A key in a page's storage. Its value describes the last refused write: the IDs of the documents, and the reason that
+the user typed."""
 
 MAX_ANSWERS = 50
 """How many groups of changed answers are listed. The others are only counted."""
@@ -34,7 +34,7 @@ MAX_ANSWERS = 50
 
 async def confirm_plan(t: Translator, plan: Plan, write: Callable[[str], Awaitable[T]], reason: str = "") -> T | None:
     """Shows a plan and asks for a reason, with `reason` as the default. If the plan does harm, the user must also type
-    the number of names, or the only name.
+    a confirmation: the number of harmed names, or the name itself if there is only one.
 
     Calls `write` with the typed reason and returns its result, or returns None if the user goes back. If `write`
     raises, the next preview of these documents offers the typed reason again.
@@ -64,7 +64,7 @@ async def confirm_plan(t: Translator, plan: Plan, write: Callable[[str], Awaitab
     typed = await dialog_result(dialog)
     if typed is None:
         return None
-    # The reason is stored before the write, so it remains if the write raises. The default needs no remembering.
+    # The reason is stored before the write, so it remains if the write raises. A default reason is not remembered.
     remembered_ids = ids if typed != reason else set()
     storage[REFUSED] = remembered_ids, typed
     result = await write(typed)
@@ -103,8 +103,8 @@ async def confirm_by_name(
 ) -> bool:
     """Asks for confirmation of a dangerous action, and shows its plan if there is one.
 
-    Returns whether the user typed `name` and pressed the button labelled `action`. If the plan does harm, its
-    confirmation takes the place of `name`.
+    Returns whether the user typed `name` and pressed the button labelled `action`. If the plan does harm, the user
+    must type the confirmation text of that harm instead of `name`.
     """
     harm = plan.harm if plan else None
     with titled_dialog(title, "plan", role="alertdialog") as dialog:
@@ -171,7 +171,7 @@ def draw_left_out_count(t: Translator, count: int) -> None:
 def draw_answers(
     t: Translator, answers: Sequence[AnswerChange], title: str = "", servers: Mapping[str, str] | None = None
 ) -> None:
-    """Draws the changed answers of a plan. `servers` has the names of the servers by their records."""
+    """Draws the changed answers of a plan. `servers` maps each record to the name of its server."""
     if not answers:
         Text("p", t("No DNS answers change."), "quiet")
         return

@@ -1,4 +1,4 @@
-"""The red lines of a preview that say which names go off the air, and the typed confirmation."""
+"""The red warnings of a preview that say which names a change harms, and the input in which the user confirms it."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ MAX_EXAMPLES = 3
 
 
 def draw_harm(t: Translator, harm: Harm | None) -> None:
-    """Draws a line for each way in which names are harmed, with the most queried of them."""
+    """Draws a warning for each kind of harm. As examples, it lists the harmed names that get the most queries."""
     for group in harm.groups if harm else ():
         parts = [html_tag("strong", {}, t.reason(group.reason))]
         if group.count > 1:
@@ -27,8 +27,10 @@ def draw_harm(t: Translator, harm: Harm | None) -> None:
 
 
 def guard_by_typing(t: Translator, expected: str, button: ui.button, confirm: Callable[[], object]) -> ui.input:
-    """Draws an input for `expected`, and returns it. The button, and Enter in the input, call `confirm` only after the
-    user has typed that."""
+    """Draws an input in which the user must type `expected`, and returns the input.
+
+    Only after the user has typed that text does a click on `button`, or Enter in the input, call `confirm`.
+    """
     typed_input = ui.input(t("Type {name} to confirm", name=expected)).props("autofocus autocomplete=off")
 
     def confirm_if_typed() -> None:
@@ -44,7 +46,10 @@ def guard_by_typing(t: Translator, expected: str, button: ui.button, confirm: Ca
 
 
 async def confirm_harm(t: Translator, harm: Harm | None, action: str) -> bool:
-    """Whether a form may write its change. Only if that does harm, a dialog asks, with a button labelled `action`."""
+    """Whether a form may write its change.
+
+    If the change does harm, asks the user to confirm it in a dialog whose button is labelled `action`.
+    """
     if harm is None:
         return True
     with titled_dialog(t("Confirm the outage"), "plan", role="alertdialog") as dialog:

@@ -20,7 +20,9 @@ class UndoToast:
         self._is_undoing = False
         self._region = ui.element("div").props("aria-live=polite")
         ctx.on_written.append(self._follow)
-        if revision := browser_storage().pop(LAST_WRITE, None):  # the write has led to this page
+        if revision := browser_storage().pop(
+            LAST_WRITE, None
+        ):  # the previous page made a write, and then opened this page
             self._show(revision, is_undoable=True)
 
     def _follow(self, result: ApplyResult) -> None:
@@ -42,7 +44,7 @@ class UndoToast:
         self._region.clear()
 
     async def _undo(self, revision: int) -> None:
-        """Undoes the revision after a preview. A second click is ignored meanwhile."""
+        """Undoes the revision after a preview. A second click is ignored while the undo runs."""
         if self._is_undoing:
             return
         self._is_undoing = True

@@ -16,8 +16,8 @@ MAX_LISTED_CONFLICTS = 10
 
 
 async def undo_revision(ctx: PageContext, revision: int) -> bool:
-    """Returns whether the revision was undone. If later changes prevent that, a dialog lists them. Raises
-    TrunklineError."""
+    """Undoes the revision after a preview, and returns whether it was undone. If later changes prevent the undo, a
+    dialog lists those changes. Raises TrunklineError."""
     try:
         plan = await ctx.call(ctx.client.plan_undo, revision)
     except DocumentError as error:

@@ -70,7 +70,7 @@ async def silence_address(ctx: PageContext, name: str) -> ApplyResult | None:
 
 
 async def end_silence(ctx: PageContext, name: str) -> ApplyResult:
-    """Ends the silence of the address at once: that changes no answer, so it has no preview."""
+    """Ends the silence of the address at once. There is no preview, because no answer changes."""
     return await ctx.write(ctx.client.delete, Silence.kind, name)
 
 

@@ -28,7 +28,7 @@ from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult
 
 TYPED_END = -1
-"""The choice of duration with which the user types the end."""
+"""The value of the duration option "until a set time", for which the user types the end time."""
 
 
 async def drain_address(ctx: PageContext, name: str) -> ApplyResult | None:
@@ -43,7 +43,7 @@ async def drain_address(ctx: PageContext, name: str) -> ApplyResult | None:
 
 
 class _DrainForm:
-    """The inputs of a drain, and its preview, which follows them. It draws itself into the current element."""
+    """The inputs of a drain, and a preview that is updated when they change. Draws itself into the current element."""
 
     def __init__(self, ctx: PageContext, name: str, fields: Fields, preview: DrainPreview) -> None:
         t = ctx.t
@@ -120,8 +120,8 @@ class _DrainForm:
             draw_answers(t, preview.plan.answers, servers=preview.plan.servers)
 
     async def write(self) -> ApplyResult | None:
-        """Writes the drain or the maintenance of all chosen addresses in one revision. Returns None if it does harm,
-        and the user does not agree to that. Raises TrunklineError."""
+        """Writes the drain or the maintenance of all chosen addresses in one revision. Returns None if the drain would
+        do harm and the user does not confirm it. Raises TrunklineError."""
         ctx = self._ctx
         reason = self._read_reason()
         document = self._read_maintenance(reason) if self._is_planned.value else self._read_override(reason)

@@ -34,12 +34,12 @@ def draw_reason(t: Translator, fields: Fields) -> Callable[[], str]:
 
 
 def submit_on_enter(control: ui.element, fields: Fields) -> None:
-    """Makes Enter in this input submit the form, unless it only confirms the text of an input method."""
+    """Makes Enter in this input submit the form. An Enter that only confirms text in an input method (IME) does not."""
     control.on("keydown.enter", fields.submit, js_handler="(event) => event.isComposing || emit()")
 
 
 def durations(t: Translator) -> dict[int, str]:
-    """The labels of the offered durations, by their seconds."""
+    """The offered durations: seconds → label."""
     return {hours * HOUR: t("{hours} h", hours=hours) for hours in OFFERED_HOURS}
 
 

@@ -22,7 +22,7 @@ from trunkline.documents.maintenance import Maintenance
 MINUTE_FORMAT = "%Y-%m-%d %H:%M"
 
 Work = tuple[Maintenance, ...]
-"""The maintenance of addresses that were planned together: they have the same times and the same reason."""
+"""Maintenance that was planned together, with one entry for each address. All have the same times and reason."""
 
 
 def draw_planned(ctx: PageContext, address: str | None = None) -> None:
@@ -40,7 +40,7 @@ def draw_planned(ctx: PageContext, address: str | None = None) -> None:
 
 
 def _grouped(planned: Iterable[Maintenance]) -> list[Work]:
-    """The work in the order of its start."""
+    """Groups the maintenance that was planned together. The groups are sorted by their next start."""
     groups: dict[Hashable, list[Maintenance]] = {}
     for maintenance in sorted(planned, key=lambda maintenance: (maintenance.upcoming, maintenance.name)):
         key = maintenance.upcoming, maintenance.schedule, maintenance.reason, maintenance.by

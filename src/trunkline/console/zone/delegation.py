@@ -1,4 +1,4 @@
-"""The section Delegation of a zone's page: the switch for the watch, and its last result."""
+"""The section Delegation of a zone's page: a switch for watching the delegation, and the last check's result."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The parts of a zone's page for a move: the form for the other provider, the move's status, and a check's result."""
+"""The parts of a zone's page for moving the zone between DNS providers: the form, the status, and a check's result."""
 
 from __future__ import annotations
 

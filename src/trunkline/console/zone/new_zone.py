@@ -1,4 +1,4 @@
-"""The first records of a new zone. New zone and New access domain both ask for them."""
+"""The first records of a new zone. The forms "New zone" and "New access domain" both ask for these records."""
 
 from __future__ import annotations
 
@@ -29,14 +29,17 @@ class NameServerInputs:
 
 
 def first_zone(name: str, server: str, address: str) -> Zone:
-    """A zone with one name server. Raises DocumentError, also if that is inside the zone and has no address."""
+    """A zone with one name server.
+
+    Raises DocumentError if the zone is invalid, or if the name server is inside the zone and has no address.
+    """
     records: list[Json] = [{"name": "@", "type": "NS", "data": [server]}]
     if address:
         records.append({"name": server, "type": "AAAA" if ":" in address else "A", "data": [address]})
     zone = read_document(Zone, {"name": name, "records": records}, locate=lambda path: "")
-    if address:  # the node reports a mistake in it
+    if address:  # if the address is wrong, the node reports that
         return zone
-    if zone.contents.problems:  # such as an invalid address; the node's refusal names the cause
+    if zone.contents.problems:  # the node will refuse these records and say why
         return zone
     if problems := [Problem("", ADDRESS_FIELD, problem.reason) for problem in nameserver_problems(zone.contents)]:
         raise DocumentError(problems)

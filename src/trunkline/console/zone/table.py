@@ -214,7 +214,7 @@ class RecordTable:
         return str(self._search.value or "").strip().lower()
 
     def show_matching_domains(self, domains: Sequence[DomainStatus]) -> None:
-        """Links to the access domains that match the search. They answer without being records."""
+        """Shows links to the access domains that match the search. They answer queries, but have no row of records."""
         links = [
             html_tag(
                 "a", {"class": "block", "href": object_path("access_domain", row_key(row))}, f"{row.name} {row.type}"
