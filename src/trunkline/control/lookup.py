@@ -74,7 +74,7 @@ def _possible_domain_keys(text: str) -> list[str]:
 
 
 def find_line_code(config: Config, text: str) -> str | None:
-    """The code of a line, from its code or name, or the title of a custom line; None if there is none."""
+    """The code of the line that has this text as its code, name or (if custom) title; None if no line matches."""
     for code in (text, canonical(text)):
         if code in config.lines or code in published_codes():
             return code

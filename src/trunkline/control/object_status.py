@@ -1,6 +1,7 @@
 """The current status of single monitors, addresses, pools and access domains.
 
-A status describes the configuration that the node answers from, so most functions raise NotReady before it answers.
+A status describes the configuration that the node answers from. So most functions raise NotReady until the node has
+begun to answer.
 """
 
 from __future__ import annotations
@@ -45,7 +46,7 @@ MAX_NAMED_REFERRERS = 3
 """The most referrers that a status lists by name."""
 
 _PLACEHOLDER_REASON = Reason("not_checked")
-"""The reason in the results of `monitor_statuses`. They are only sorted and filtered by health, so it is not shown."""
+"""The reason in the results of `monitor_statuses`. Users never see it: those results only serve to sort and filter."""
 
 
 def monitor(node: Node, name: str) -> MonitorStatus:
@@ -103,7 +104,7 @@ def address(node: Node, name: str) -> AddressStatus:
 
 
 def _other_endpoint(task: Task, endpoint: str, address: Address) -> str | None:
-    """What a task connects to, if that is not the endpoint of its address."""
+    """The endpoint that a task connects to; None if that is the address's own endpoint."""
     if task.ip:
         return task.ip
     return None if endpoint == address.endpoint else endpoint
@@ -137,8 +138,8 @@ def domain_dependencies(node: Node, key: str) -> tuple[object, ...] | None:
     """The Python objects from which an access domain's status is computed; None if they are unknown. A cached status
     stays valid as long as these are the same objects.
 
-    The choices stand for its pools, their addresses, their health and the line table: any change of these creates new
-    choices. Monitors decide how long a failover takes, and `dead_end` says whether a CNAME record leads nowhere.
+    `choices` covers the domain's pools, their addresses, their health and the line table, because any change of these
+    creates new choices. Monitors decide how long a failover takes. `dead_end` says whether a CNAME leads nowhere.
     """
     compiled = node.published.compiled
     choices = compiled.choices.get(key)
@@ -242,7 +243,7 @@ def override(published: EngineState, name: str) -> OverrideStatus | None:
 
 
 def _answered_with(published: EngineState, key: str) -> Iterator[str]:
-    """The names of the addresses that some clients of that access domain get."""
+    """The names of the addresses that this access domain answers with, for any of its clients."""
     for choice in published.compiled.choices.get(key, {}).values():
         yield from (address.name for pool in choice.pools for address in pool.addresses)
 
@@ -255,7 +256,7 @@ def _lines(status: Status) -> tuple[LineHealth, ...]:
 
 
 def _held_reason(node: Node, name: str) -> Reason | None:
-    """What the checks of an address find now, if the brake keeps its earlier status in answers; otherwise None."""
+    """If the brake holds an address at its earlier status: what the address's checks find now. Otherwise None."""
     held = node.publisher.held
     checked_status = node.publisher.current.addresses.get(name)
     if held is None or checked_status is None or name not in held.statuses:

@@ -1,4 +1,4 @@
-"""What is wrong now: the ranked list of problems, and the incidents behind those of servers."""
+"""What is wrong now: the ranked list of problems, and the incidents that cause the problems with servers."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from trunkline.results.problems import ListedProblem, ProblemList
 
 
 class ProblemReader:
-    """Reads for any number of clients with at most one thread."""
+    """Reads problems and incidents. It uses at most one thread, however many clients ask at the same time."""
 
     def __init__(self) -> None:
         self._lock = asyncio.Lock()
@@ -35,7 +35,8 @@ class ProblemReader:
 
 
 def _with_start(node: Node, problem: ListedProblem) -> ListedProblem:
-    """A problem of failed or drained addresses has lasted since the last of them failed or was taken out."""
+    """Fills in `since` for a problem of failed or drained addresses. Such a problem began when the last of its
+    addresses failed or was taken out."""
     if problem.since or not problem.reason:
         return problem
     starts = [_address_start(node, name) for name in problem.addresses]
@@ -47,7 +48,8 @@ def _incident_start(node: Node, incident: Incident) -> float | None:
 
 
 def _address_start(node: Node, name: str) -> float | None:
-    """When an operator set the address's override, or else when its last check began to fail."""
+    """When an operator set the address's override, or else the latest time at which one of its checks began to
+    fail."""
     config = node.publisher.compiled.config
     address = config.addresses.get(name)
     if address is None:

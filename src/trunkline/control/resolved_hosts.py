@@ -41,8 +41,8 @@ def _described(
 ) -> ResolvedHost:
     """What the host resolves to for a client on these lines.
 
-    `same_for` are lines that have no result of their own, because a lookup with their client subnet gave the same
-    result. The reason names them.
+    `same_for` lists the lines that have no result of their own, because a lookup with their client subnet gave the same
+    result. These lines are mentioned in the returned reason.
     """
     availability = node.published.availability
     resolution = availability.resolutions.of(host)

@@ -51,7 +51,7 @@ MAX_NAMED_OBJECTS = 10
 
 @dataclass(frozen=True, slots=True)
 class Principal:
-    """Who makes a request: usually the holder of an API token, but also the key of a dynamic update."""
+    """Who makes a request. Usually this is the holder of an API token; for a dynamic update, it is the TSIG key."""
 
     name: str
     """The author that the history shows."""
@@ -66,12 +66,12 @@ class Principal:
     token_name: str = ""
     """The name of its token. It differs from `name` for a user who has signed in."""
     issuer: str = ""
-    """The identity provider at which it has signed in; empty for all others."""
+    """The identity provider at which the user has signed in; empty if the principal is not a signed-in user."""
     subject: str = ""
-    """Its permanent identifier at that provider."""
+    """The user's permanent identifier at the identity provider."""
 
     def sign(self, entry: Entry) -> None:
-        """Makes this the user of an entry of the audit log, unless it has one."""
+        """Records this principal as the user in an audit log entry, unless the entry already has a user."""
         if entry.user is None:
             entry.user = self.name
             entry.token = self.token_name or None
@@ -97,14 +97,15 @@ def writers(kind: str) -> frozenset[Role]:
 
 
 def writable_kinds(principal: Principal) -> tuple[str, ...]:
-    """The kinds of the configuration of which the principal may change some or all objects."""
+    """The kinds of configuration objects that the principal may change. A team operator may change only some objects of
+    these kinds."""
     if principal.is_team_operator:
         return tuple(kind for kind in SECTION_OF if kind in TEAM_KINDS)
     return tuple(kind for kind in SECTION_OF if principal.role in writers(kind))
 
 
 def is_owned(document: Document, teams: Collection[str], config: Config) -> bool:
-    """Whether the whole object belongs to these teams. A zone does only if all names in it do."""
+    """Whether the whole object belongs to these teams. For a zone, all names in it must belong to them."""
     return _owns(teams, document.kind, document.name, config.team_of(document), config)
 
 
@@ -124,7 +125,8 @@ def readable_keys(principal: Principal, kind: str, keys: Sequence[str], config: 
 
 
 def reads_secrets(principal: Principal, kind: str, name: str, team: str | None, config: Config) -> bool:
-    """Whether the principal sees the secrets in the object with this kind, name and team: only if it may write it."""
+    """Whether the principal sees the secrets in the object with this kind, name and team. That requires the permission
+    to write the object."""
     if principal.is_team_operator:
         return _owns(principal.teams, kind, name, team, config)
     return principal.role in writers(kind)
@@ -137,7 +139,7 @@ def authorise(principal: Principal, changed_keys: Sequence[Key]) -> None:
     permission of their own. For example, an operator who renames a location also moves the tokens of its agents.
     """
     if principal.is_team_operator:
-        return  # `prepare` has judged each object, which is stricter
+        return  # `prepare` has already made a stricter check, object by object
     changed_kinds = {kind for kind, _ in changed_keys}
     configured_kinds = changed_kinds & SECTION_OF.keys()
     checked_kinds = configured_kinds or changed_kinds
@@ -155,8 +157,10 @@ def require_location(principal: Principal, location: str) -> None:
 
 
 def refusal(principal: Principal, sufficient_roles: Set[Role], object_names: Parameter | None = None) -> Forbidden:
-    """The error for a principal whose role is not sufficient. It names the lowest sufficient role, and the objects that
-    the principal may not change, if they are the cause."""
+    """The error for a principal whose role is not sufficient. It names the lowest sufficient role.
+
+    If particular objects are the cause, the error also lists these objects.
+    """
     lowest_role = next(role for role in Role if role in sufficient_roles)
     cause = _cause(principal.role, lowest_role, object_names)
     advice = Reason("ask_admin") if lowest_role is Role.ADMIN else Reason("ask_for_token", wanted=lowest_role.value)

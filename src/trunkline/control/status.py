@@ -84,7 +84,8 @@ def brake_status(node: Node) -> BrakeStatus:
 
 
 def summary(node: Node) -> Summary:
-    """Counts the objects in the newest configuration, and the statuses in the one that the node answers from."""
+    """Counts the objects in the newest configuration, and the statuses in the configuration that the node answers
+    from."""
     config = node.config
     locations = {node.place, *config.locations}
     location_counts = {
@@ -112,7 +113,7 @@ def statuses(node: Node, kind: str) -> Mapping[str, Status]:
 
 
 def by_severity(status_by_key: Mapping[str, Status]) -> list[str]:
-    """The keys sorted by health: down first, then degraded, then all others. Equal ones keep their order."""
+    """The keys sorted by health: down first, then degraded, then all others. Keys of equal rank keep their order."""
 
     def rank(key: str) -> int:
         status = status_by_key[key]

@@ -91,7 +91,7 @@ def create_token(
 def has_secret(config: Config, name: str, secret: str) -> bool:
     """Whether the token of that name has this secret.
 
-    It does not after a repeated request to create the token: the token keeps the secret of the first request.
+    If a request to create a token is repeated, this is False for the new secret: the token keeps the first request's.
     """
     token = config.tokens.get(name)
     return token is not None and token.hash == hash_of(secret)
@@ -134,7 +134,8 @@ def revoke_token(name: str) -> Change:
 
 
 def _nothing_to_revoke(config: Config, name: str) -> NotFound:
-    """The error names the users who have this name before their digest, as alice#4c2e8f0c has alice."""
+    """The error for an unknown name. If the name only lacks a user's digest, the error lists the full user names, such
+    as alice#4c2e8f0c for alice."""
     user_names = {token.user.name for token in config.tokens.values() if token.user}
     full_names = sorted(user_name for user_name in user_names if user_name.partition("#")[0] == name)
     if full_names:
@@ -143,14 +144,17 @@ def _nothing_to_revoke(config: Config, name: str) -> NotFound:
 
 
 def _tokens_of_user(config: Config, user_name: str) -> list[str]:
-    """The names of the user's tokens, also of those from sign-ins under another user name."""
+    """The names of the user's tokens, including the tokens from sign-ins under another user name."""
     user_by_token = {token.name: token.user for token in config.tokens.values() if token.user}
     identities = {user.identity for user in user_by_token.values() if user.name == user_name}
     return [name for name, user in user_by_token.items() if user.identity in identities]
 
 
 def local_secret(path: Path) -> str:
-    """The secret in that file, created if there is none; only its owner may read it. Raises StoreUnreadable."""
+    """The secret in that file. Raises StoreUnreadable.
+
+    If the file is missing or empty, a new secret is written to it, and only the file's owner may read it.
+    """
     try:
         secret = path.read_text("ascii").strip() if path.exists() else ""
         if not secret:

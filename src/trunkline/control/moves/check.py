@@ -27,7 +27,7 @@ from trunkline.runtime.threads import off_loop
 
 
 class CheckedMove(NamedTuple):
-    """The result of a check, and the change that stores its progress; None if there is nothing new to store."""
+    """The result of a check, and the change that stores the move's progress. `change` is None if nothing is new."""
 
     result: ParentDs
     change: Change | None = None

@@ -33,7 +33,8 @@ class Situation:
 
     @property
     def own_key(self) -> PublicKey:
-        """The newest key, which the other provider and the parent get. It signs every record, even during a roll."""
+        """The zone's newest key. It is given to the other provider and to the parent, and it signs every record, even
+        during a key roll."""
         return self.keys.newest.public_key
 
     @cached_property
@@ -71,8 +72,11 @@ class Situation:
         return self._nodes_at(parent) if self.is_inward else parent.of_provider
 
     def _nodes_at(self, parent: ParentServer) -> frozenset[str]:
-        """The name servers in a delegation that are nodes. In a move out, these are all that are not the provider's,
-        because the zone's own NS records may no longer list the nodes."""
+        """The trunkline nodes among the name servers that this parent server lists.
+
+        In a move out, every name server that is not the other provider's counts as a node, because the zone's own NS
+        records may no longer list the nodes.
+        """
         other_servers = parent.nameservers - parent.of_provider
         return other_servers.intersection(self.target_nameservers) if self.is_inward else other_servers
 
@@ -80,7 +84,7 @@ class Situation:
 
     @cached_property
     def unpublished_keys(self) -> list[PublicKey]:
-        """The keys that the other provider signs records with, or is about to, and that the nodes do not publish."""
+        """The other provider's keys that the nodes do not publish, although these keys sign records or soon may."""
         signing_keys = {key for server in self.observed.provider.answering for key in server.signing_keys}
         # A key without the entry point flag is a zone signing key. If it does not sign yet, it may soon do so.
         needed_keys = {key for key in self.provider_keys if key in signing_keys or not key.flags & ENTRY_POINT}
@@ -134,7 +138,7 @@ class Situation:
 
     @property
     def are_nodes_rejected(self) -> bool:
-        """Whether the parent delegates to the nodes, but its DS records make resolvers reject their answers."""
+        """Whether the parent delegates to the nodes, but its DS records make resolvers reject the nodes' answers."""
         return any(self._nodes_at(parent) and self._rejects(parent, self.own_keys) for parent in self.observed.parents)
 
     @property
@@ -146,7 +150,8 @@ class Situation:
         return any(self._rejects(parent, server.entry_keys) for parent in parents for server in servers)
 
     def _rejects(self, parent: ParentServer, entry_keys: Collection[PublicKey]) -> bool:
-        """Whether this parent server has DS records, but none with its strongest digest type fits these keys."""
+        """Whether this parent server has DS records, but none of those with the strongest digest type fits one of
+        these keys."""
         strongest = _strongest_digest(parent.ds)
         strongest_ds = [ds for ds in parent.ds if digest_type_of(ds) == strongest]
         return bool(strongest_ds) and not any(self.fits(ds, entry_keys) for ds in strongest_ds)

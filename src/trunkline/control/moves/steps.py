@@ -3,9 +3,9 @@
     exchange the keys ──► add the DS record ──► wait ──► change the NS records ──► wait ──► delete the old DS ──► finish
                                             (`ready`)                          (`drained`)
 
-A wait begins with the first check that finds the steps before it done. If a later check finds one of them undone, the
-wait starts again. If the parent has no DS record, resolvers validate nothing, so only the waits and the change of the
-NS records remain.
+A wait begins when a check first finds that all earlier steps are done. If a later check finds that one of these steps
+is no longer done, the wait starts again. If the parent has no DS record, resolvers validate nothing, so only the waits
+and the change of the NS records remain.
 """
 
 from __future__ import annotations
@@ -76,7 +76,8 @@ def next_step(situation: Situation, progress: MoveProgress, now: float) -> Step:
 
 
 def is_exchanged(situation: Situation) -> bool:
-    """Whether both sides publish the keys of both, and the parent has DS records for both or for none."""
+    """Whether the exchange of keys is complete: each side publishes the keys of both sides, and the parent has DS
+    records for both sides. Also True if the parent has no DS records, because no exchange is needed then."""
     return _exchange_step(situation) is None
 
 
@@ -128,8 +129,8 @@ def _ready_time(situation: Situation, progress: MoveProgress, exchange: str, tim
 
 
 def _drained_time(situation: Situation, progress: MoveProgress, timing: Timing) -> float | None:
-    """The time when the old NS records have expired from all caches, and after them the last answers of the old name
-    servers. None until the parent delegates only to the target."""
+    """The time when no cache has data from the old name servers any more: first the old NS records expire, and then the
+    last answers of those servers. None until the parent delegates only to the target."""
     if not situation.is_delegated:
         return None
     if progress.drained is not None:
@@ -187,7 +188,7 @@ def _silent_provider_step(situation: Situation) -> Step | None:
     the provider and the parent has no DS records, because no keys are needed from the provider then."""
     if situation.is_inward and not situation.ds_records:
         return None
-    for name, cause in situation.observed.provider.silent.items():  # the step names only the first
+    for name, cause in situation.observed.provider.silent.items():  # only the first silent server is reported
         return Step(Reason("move_provider_silent", name=name, cause=cause))
     return None
 
@@ -205,7 +206,7 @@ def _provider_fault_step(situation: Situation) -> Step | None:
 def _node_fault_step(situation: Situation) -> Step | None:
     """The step to take if a node that the zone is about to be delegated to is silent, or lacks one of the keys."""
     nodes = situation.observed.nodes
-    for name, cause in nodes.silent.items():  # the step names only the first
+    for name, cause in nodes.silent.items():  # only the first silent node is reported
         return Step(Reason("move_node_silent", name=name, cause=cause))
     for server in nodes.answering:
         has_all_keys = situation.own_key in server.entry_keys and situation.published_keys <= server.keys

@@ -62,7 +62,8 @@ ATTEMPTS_UNTIL_LOGGED = 5
 
 @dataclass(slots=True)
 class _Announced:
-    """The NOTIFY of one zone to one server. `sending` repeats it, and `failure` says why it is not confirmed yet."""
+    """The NOTIFY of one zone to one server. `sending` is the task that repeats the message, and `failure` says why the
+    server has not confirmed it yet."""
 
     soa: RecordSet
     key: TsigKey | None
@@ -78,8 +79,8 @@ class _Result(NamedTuple):
 
 
 class Announcements:
-    """Sends the NOTIFY messages of one node. `destinations` are the networks that it may connect to, `delays` the
-    seconds between the attempts."""
+    """Sends the NOTIFY messages of one node. `destinations` are the networks that the node may connect to.
+    `delays` returns the seconds between the attempts."""
 
     def __init__(
         self,
@@ -148,8 +149,11 @@ class Announcements:
         former_announcements: dict[tuple[str, str], _Announced],
         group: asyncio.TaskGroup,
     ) -> None:
-        """Notifies the secondary servers of a zone. If `former_announcements` has one for the same SOA record and key,
-        it is removed from there and kept, so that the caller does not cancel it."""
+        """Notifies the secondary servers of a zone.
+
+        An earlier announcement with the same SOA record and key stays in use. It is removed from
+        `former_announcements`, because the caller cancels all that remain there.
+        """
         soa = next(record_set for record_set in records.names[records.origin] if record_set.type == RdataType.SOA)
         for server in zone.secondaries:
             announced = former_announcements.get((zone.name, server))

@@ -67,11 +67,11 @@ class _Awaited:
 
 
 class CopyWatch(Loop):
-    """Queries each secondary server some time after a change of its zone, and repeats that until it has the new serial.
+    """Some time after a zone has changed, queries each of its secondary servers until that server has the new serial.
 
-    A server may have a higher serial than the nodes, from another primary or from before a backup was restored here. It
-    would then never transfer the zone, so the zone gets a serial above the server's. This is done only once: if the
-    server gets ahead again, it must be getting the zone from elsewhere too.
+    A server may have a higher serial than the nodes: it got the zone from another primary, or the nodes were restored
+    from a backup. The server would then never transfer the zone, so the zone gets a serial above the server's. This is
+    done only once: if the server gets ahead again, it must be getting the zone from elsewhere too.
     """
 
     name = "zone_copies"
@@ -236,6 +236,6 @@ def _next_serial(serial: int) -> int:
 
 
 def _newest_serial(config: Config, name: str, offset: int = 0) -> int:
-    """The serial of a zone in the newest documents, which other nodes may already answer with."""
+    """The serial of a zone in the newest documents. Other nodes may already answer with this serial."""
     zone = config.zones.get(name)
     return published_serial(config, zone, copied_revisions(config).get(name, 0), offset) if zone else 0

@@ -78,7 +78,7 @@ async def serial_at(primary: Primary, zone: str) -> int:
 async def transfer(primary: Primary, zone: Zone, *, whole: bool) -> tuple[RecordSet, ...]:
     """Transfers a zone from a primary server, and returns all its current records. Raises TransferFailed.
 
-    Unless `whole` is set, this requests only the changes since the serial of `zone`. A server that no longer has those
+    If `whole` is False, this requests only the changes since the serial of `zone`. A server that no longer has those
     changes sends the whole zone instead. If the request fails, for example because the server does not support IXFR,
     the whole zone is requested.
     """

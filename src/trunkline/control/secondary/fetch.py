@@ -39,7 +39,7 @@ class PrimaryServers:
 
         Raises TransferFailed if no server has the zone with that serial or a higher one.
         """
-        failures: dict[tuple[str, Reason], Reason] = {}  # the key lists each cause only once per server
+        failures: dict[tuple[str, Reason], Reason] = {}  # by server and cause, so that no such pair is listed twice
         for primary in self._primaries_of(zone):
             try:
                 records = await _newer_records(primary, zone, known_serial)
@@ -53,7 +53,7 @@ class PrimaryServers:
         raise TransferFailed(not_transferred(zone, failures.values()))
 
     def _primaries_of(self, zone: Zone) -> Iterator[Primary]:
-        """Each primary server, once for each address of this node from which it may accept queries."""
+        """Each primary server, once for each source address of this node that the server may accept queries from."""
         for server in zone.primaries:
             for target in self._sources.targets(server):
                 yield Primary(target, zone.tsig)
@@ -128,7 +128,7 @@ async def write_records(
 
 
 async def _newer_records(primary: Primary, zone: Zone, known_serial: int | None) -> tuple[RecordSet, ...] | None:
-    """The records at a primary server; None if it has `known_serial`. Raises TransferFailed."""
+    """The zone's records at a primary server; None if its serial is still `known_serial`. Raises TransferFailed."""
     serial = await serial_at(primary, zone.name)
     if serial == known_serial:
         return None

@@ -132,8 +132,8 @@ class SecondaryZones:
         return due_zones
 
     def _note(self, zones: Mapping[str, Zone]) -> None:
-        """Updates the followed zones after the documents have changed. A zone whose source or records an operator has
-        changed is transferred at once, and whole."""
+        """Updates the followed zones after the documents have changed. If an operator has changed the source or the
+        records of a zone, the whole zone is transferred at once."""
         is_start = self._zones is None
         formerly_followed = self._followed
         self._zones = zones
@@ -175,7 +175,7 @@ class SecondaryZones:
         self._report()
 
     async def _update(self, followed: _Followed) -> None:
-        """Transfers and stores the zone, if the first primary server that has it has a newer serial."""
+        """Finds the first primary server that has the zone. If its serial is newer, transfers and stores the zone."""
         known_serial = None if followed.whole else followed.zone.soa_serial
         server, records = await self._primaries.records(followed.zone, known_serial)
         if records is not None:

@@ -1,7 +1,7 @@
 """Selects the source address for NOTIFY messages and zone transfers.
 
-Other name servers accept both only from addresses that they know, which are usually the addresses that a node answers
-DNS at. Left to itself, the operating system could select any address of the machine.
+Other name servers accept these messages only from addresses that they know. Usually those are the addresses at which a
+node answers DNS queries. Left to itself, the operating system could select any address of the machine.
 """
 
 from __future__ import annotations
@@ -61,8 +61,11 @@ class Sources:
 
 
 def known_addresses(chosen: Sequence[str], dns: Iterable[tuple[str, int]]) -> Sequence[str]:
-    """The source addresses to use: those that an operator has `chosen`, and for each address family in which none is
-    chosen, the hosts among the node's `dns` listen addresses."""
+    """The source addresses to use.
+
+    `chosen` are the addresses that an operator has set. For an address family without a chosen address, the node's DNS
+    listen addresses (`dns`) are used, except 0.0.0.0 and ::.
+    """
     chosen_families = {family_of(address) for address in chosen}
     dns_addresses = (
         host for host, _ in dns if family_of(host) not in chosen_families and not ip_address(host).is_unspecified

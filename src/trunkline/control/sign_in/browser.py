@@ -27,11 +27,11 @@ from trunkline.results.sign_in import RETURN_PATH, SignInStart
 VERIFIER_BYTES = 48
 
 MAX_NAMED_GROUPS = 10
-"""The most groups of a user that a refusal names."""
+"""The maximum number of a user's groups that an error message lists."""
 
 
 class Identified(NamedTuple):
-    """A user whom the provider vouches for. `groups` is None if the provider has not sent them."""
+    """A user whom the provider vouches for. `groups` is None if the provider has not sent the user's groups."""
 
     user: User
     groups: Sequence[str] | None

@@ -17,7 +17,7 @@ from trunkline.errors import Unauthorized
 from trunkline.reasons.reason import Reason
 
 ALGORITHMS = ("RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512")
-"""Only signatures with a private key count. With `none` or HS256, not only the provider could make a token."""
+"""Only algorithms with a private key are accepted. With `none` or HS256, others than the provider could sign tokens."""
 
 CLOCK_TOLERANCE = 120
 """Seconds by which the clocks of provider and node may differ."""
@@ -96,10 +96,10 @@ def _time(claims: JsonObject, name: str) -> float:
 
 
 def user_of(claims: JsonObject) -> User:
-    """The user of verified claims.
+    """The user that these verified claims describe.
 
-    Users can often choose their own name at the provider. So the name ends with a digest of issuer and subject, which
-    keeps it apart from other users, and from the names of other tokens.
+    Users can often choose their own name at the provider. So a digest of issuer and subject is appended to the name.
+    That keeps the name distinct from the names of other users and of other tokens.
     """
     identity = json.dumps([claims["iss"], claims["sub"]])
     digest = hashlib.sha256(identity.encode()).hexdigest()[:8]
@@ -110,7 +110,10 @@ def user_of(claims: JsonObject) -> User:
 
 
 def groups_in(claims: JsonObject, claim: str) -> tuple[str, ...] | None:
-    """The groups that a claim lists; None if the claim is missing. `realm_access.roles` names a nested claim."""
+    """The groups that a claim lists; None if the claim is missing.
+
+    A name with dots, such as `realm_access.roles`, refers to a nested claim.
+    """
     value: Any = claims
     path = [claim] if claim in claims else claim.split(".")
     for step in path:

@@ -103,7 +103,7 @@ class Provider:
         raise NotReady(Reason("provider_bad_response", url=shown_url(url), status=status))
 
     async def user_info(self, description: JsonObject, tokens: JsonObject) -> JsonObject:
-        """The claims that the provider returns only on request; none if it refuses, or has no such endpoint."""
+        """The claims from the provider's UserInfo endpoint; empty if the provider refuses, or has no such endpoint."""
         url = str(description.get("userinfo_endpoint"))
         access_token = str(tokens.get("access_token", ""))
         fits_in_header = access_token and access_token.isascii() and access_token.isprintable()
@@ -138,7 +138,7 @@ class Provider:
 
     async def _require_permitted(self, host: str) -> None:
         """Raises NotReady if the start options of the node forbid an address of the host."""
-        with suppress(OSError, UnicodeError):  # the request reports an unknown name, unless a proxy knows it
+        with suppress(OSError, UnicodeError):  # if the name is unknown, the request fails or a proxy resolves it
             address_infos = await asyncio.get_running_loop().getaddrinfo(host, None)
             for *_, socket_address in address_infos:
                 address = str(socket_address[0])

@@ -1,8 +1,10 @@
 """The tickets of `trunkline login`, with which a user passes a sign-in from the console to a terminal.
 
-The command makes a secret, and sends only its hash. The node returns a signed ticket with that hash, and a code. A user
-who opens the ticket in the console and types the code stores a token with the hash. So the secret never travels before
-it is valid, and a link alone gives nothing away: the code cannot be computed from it.
+The command makes a secret, and sends only its hash. The node returns a code, and a link with a signed ticket that
+contains the hash. When a user opens the link in the console and types the code, the node stores a token with that hash.
+
+So the secret is never sent before it is valid. The link alone gives nothing away, because the code cannot be computed
+from the link.
 """
 
 from __future__ import annotations

@@ -18,16 +18,19 @@ from trunkline.reasons.reason import Reason
 WRITER = Principal(SIGN_IN_AUTHOR, Role.ADMIN)
 
 MAX_TOKENS_PER_USER = 20
-"""A further sign-in ends the user's oldest one, so that no user can fill the store."""
+"""At this limit, a new sign-in deletes the user's oldest token, so that no user can fill the store."""
 
 
 async def issue_token(
     node: Node, user: User, rights: Rights, secret_hash: str, expires: float, confirmed_with: Token | None = None
 ) -> Token:
-    """Stores a token for the user. `confirmed_with` is the token whose rights a terminal gets.
+    """Stores a token for the user.
 
-    Raises Conflict if a token already has that secret, Unauthorized if `confirmed_with` has been revoked, and what
-    `submit` raises.
+    For a sign-in at a terminal, `confirmed_with` is the token with which the user has confirmed it in the console. The
+    terminal gets the rights of that token.
+
+    Raises Conflict if a token already has that secret, Unauthorized if `confirmed_with` has been revoked, and any error
+    of `submit`.
     """
     token = Token(
         name=f"{user.name}-{secret_hash[:8]}",

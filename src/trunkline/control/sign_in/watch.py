@@ -23,7 +23,7 @@ SETUP_FAULTS = frozenset(
 
 
 class ProviderWatch(Loop):
-    """Each node checks the provider, because each must reach it for the users of its console."""
+    """Checks the identity provider. Every node does so, because every node needs the provider to sign users in."""
 
     name = "identity provider"
     triggers = frozenset({Trigger.DOCUMENTS})
@@ -39,7 +39,10 @@ class ProviderWatch(Loop):
         """One of SETUP_FAULTS. It is cleared when a sign-in succeeds, or the settings change."""
 
     def note_sign_in(self, failure: Reason | None) -> None:
-        """Takes note of the end of a real sign-in. If that contradicts the last check, the next one follows at once."""
+        """Notes the result of a real sign-in. `failure` is None if the sign-in has succeeded.
+
+        If the result contradicts the last check of the provider, the provider is checked again at once.
+        """
         if failure is None or failure.code in SETUP_FAULTS:
             self._setup_fault = failure
         is_outage = failure is not None and failure.code.startswith("provider_") and failure.code not in SETUP_FAULTS

@@ -1,4 +1,4 @@
-"""Gives the objects that a caller sends their team."""
+"""Assigns a team to each object that a caller sends."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ from trunkline.reasons.reason import Reason
 def with_teams(documents: Sequence[Document], present: Config, teams: Sequence[str]) -> Sequence[Document]:
     """Fills in the team of objects that state none: a stored object keeps its team, and a new one gets the caller's.
 
-    For a caller in several `teams`, it is the one that the other objects belong to. Raises DocumentError if a new
-    object needs a team, and they belong to several or none.
+    If the caller is in several `teams`, a new object gets the team that the other sent objects belong to. Raises
+    DocumentError if a new object needs a team, but the other objects belong to several of these teams or to none.
     """
     if not (present.teams or teams):
         return documents
@@ -45,5 +45,5 @@ def _with_team(document: Document, present: Config, teams: Sequence[str]) -> Doc
 
 
 def as_stored(document: Document) -> Document:
-    """The object in its stored form, in which a shared object has no `team` instead of an empty one."""
+    """The object in its stored form, in which the `team` of a shared object is None instead of ""."""
     return document.model_copy(update={"team": None}) if vars(document).get("team") == "" else document

@@ -1,4 +1,4 @@
-"""Finds the DNS names of others whose answers a change of records or access domains would alter.
+"""Checks whether a team's change of records or access domains would alter the answers for names that it does not own.
 
 Owning the changed name is not always enough. A delegation, a DNAME or a zone decides about all names below it. A
 wildcard answers for names that do not exist, and a name exists as soon as any name below it does (RFC 4592).
@@ -18,7 +18,7 @@ from trunkline.documents.zones.zone import Zone
 TYPES_FOR_ALL_BELOW = frozenset(
     RdataType[name] for name in ("NS", "DNAME", "DS", "SOA", "DNSKEY", "CDS", "CDNSKEY", "NSEC3PARAM")
 )
-"""Record types on which the answers for all names below their own depend."""
+"""A record of one of these types also affects the answers for all names below the record's own name."""
 
 
 class ForeignName(NamedTuple):
@@ -77,7 +77,7 @@ class NameRights:
                 yield ForeignName(listed_name, team)
 
     def _foreign_for_wildcard(self, name: str, zone: Zone) -> ForeignName | None:
-        """A foreign name that `name` answers for, if it is a wildcard."""
+        """If `name` is a wildcard: a foreign name that the wildcard answers for. Otherwise None."""
         if not name.startswith("*."):
             return None
         parent = name.removeprefix("*.")
@@ -109,16 +109,19 @@ class NameRights:
 
 
 def _existence(name: str, zone: Zone, config: Config) -> str:
-    """Why a name exists: "data" if it has records at or below it, or "zone" if only a hosted zone is there, which stops
-    no wildcard. The result is empty if the name does not exist."""
+    """Why a name exists; empty if it does not exist.
+
+    The result is "data" if there are records at or below the name. It is "zone" if there is only a hosted zone at or
+    below the name. Such a zone does not keep a wildcard from matching.
+    """
     if _exists(name, zone, config):
         return "data"
     return "zone" if any(f".{hosted}".endswith(f".{name}") for hosted in config.zones) else ""
 
 
 def _exists(name: str, zone: Zone, config: Config) -> bool:
-    """Whether the name or one below it has a record in this configuration's version of the zone, or an enabled access
-    domain."""
+    """Whether there is a record or an enabled access domain at or below the name. Records are looked up in the version
+    of the zone that `config` has."""
     version = config.zones.get(zone.name)
     if version is None or len(name) > MAX_NAME_LENGTH:  # a wildcard below the longest name cannot exist
         return False

@@ -42,9 +42,9 @@ def authorise_team(principal: Principal, before: Config, after: Config, changed_
 
 
 def refuse_foreign_secrets(principal: Principal, sent: Iterable[Document], config: Config) -> None:
-    """Raises Forbidden if a member of teams sends a secret, instead of its placeholder, in an object of others.
+    """Raises Forbidden if a team member sends a foreign object that contains a secret instead of the placeholder.
 
-    The stored secret is refused like any other. Otherwise the response would confirm a correct guess.
+    The secret is refused even if it equals the stored one. Otherwise the response would confirm a correct guess.
     """
     if not principal.teams:
         return
@@ -60,7 +60,8 @@ def refuse_foreign_secrets(principal: Principal, sent: Iterable[Document], confi
 def require_owned(principal: Principal, document: Document, config: Config) -> None:
     """Raises Forbidden if the principal is in teams, and these do not own the object."""
     if principal.teams:
-        kind = ZoneKeys.kind if document.kind == Zone.kind else document.kind  # its keys stand for a whole zone
+        # For a zone, check the right to change its keys, because that right requires owning the whole zone.
+        kind = ZoneKeys.kind if document.kind == Zone.kind else document.kind
         authorise_team(principal, config, config, [(kind, document.key)])
 
 
@@ -73,7 +74,7 @@ def _refusal(principal: Principal, config: Config, objections: tuple[Reason, ...
 
 
 def _objection_to(key: Key, team: str | None) -> Reason:
-    """Names an object and its team, which is None for a shared object."""
+    """An objection that names an object and its team. `team` is None for a shared object."""
     kind, name = key
     return _with_owner(Reason("document", kind=kind, name=name), team)
 
@@ -114,7 +115,8 @@ class _Judge:
             yield Reason("state_of_all_teams")
 
     def _owner_objections(self, key: Key, owner_key: Key) -> Iterator[Reason]:
-        """Objects to a change of `key` unless the object `owner_key` belongs to the teams, before and after."""
+        """Yields an objection to the change of `key` if the object `owner_key` does not belong to the teams, either
+        before or after the change."""
         for config, is_result in ((self._before, False), (self._after, True)):
             owner = config.documents.get(owner_key)
             if owner is None or (team := config.team_of(owner)) in self._teams:
@@ -168,7 +170,7 @@ class _Judge:
 
 
 def _objection_by_name(document: Reason, name: str, foreign: ForeignName) -> Reason:
-    """Names a changed object at the DNS name `name`, and the foreign name that it affects."""
+    """An objection that mentions the changed object, which is at the DNS name `name`, and the affected foreign name."""
     if foreign.name != name:
         if foreign.team is None:
             return Reason("affects_no_team", document=document, name=foreign.name)

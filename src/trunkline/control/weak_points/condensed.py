@@ -1,4 +1,4 @@
-"""Replaces access domains that always have the same answers with one of them, which gets the queries of all.
+"""Merges access domains that always have the same answers: one of them is kept, and gets the queries of the others.
 
 Spill-over and the loads of addresses stay the same, but a compilation takes a fraction of the time.
 """
@@ -17,7 +17,7 @@ from trunkline.steering.candidates import AnswerKey, answer_key
 
 
 def condensed(state: EngineState, counted: Counted) -> tuple[EngineState, Counted]:
-    """The answers and the queries with only the first of all access domains that have the same answers."""
+    """The answers and the queries after the merge. Of access domains with the same answers, only the first remains."""
     config = state.compiled.config
     firsts: dict[AnswerKey, str] = {}
     replacements = {}

@@ -1,6 +1,7 @@
 """Warns of the weak points that a change creates.
 
-Weak points are compared by their number for each access domain, so replacing the only server of a name creates none.
+For each access domain, the number of weak points before and after the change is compared. So replacing the only server
+of a name does not count as a new weak point.
 """
 
 from __future__ import annotations
@@ -31,8 +32,8 @@ BASE_SECONDS = 0.5
 """The processor time that the search may add to any plan."""
 
 SECONDS_PER_DOMAIN = 0.0001
-"""The further processor time that the search may take for each access domain. It counts those that the change affects,
-or those with queries, whichever are more."""
+"""The further processor time that the search may take for each access domain. It is multiplied by the number of
+affected access domains or by the number of access domains with queries, whichever is larger."""
 
 WEAK_POINT_CODES = ("new_weak_point", "more_weak_points", "weak_points_unchecked")
 
@@ -48,7 +49,7 @@ class Side(NamedTuple):
 
 
 class _Created(NamedTuple):
-    """A new weak point, and the access domains for which it is new. An overload has none."""
+    """A new weak point, and the access domains for which it is new. For an overload, `keys` is empty."""
 
     finding: Finding
     keys: Collection[str] = ()
@@ -128,13 +129,15 @@ def _created_for_domains(old: Search, new: Search) -> Iterator[_Created]:
 
 
 def _is_surprising(finding: Finding, group: Group) -> bool:
-    """Whether a weak point of a new access domain is worth a warning: it has several servers, but depends on one."""
+    """Whether a weak point of a new access domain is worth a warning: the access domain has several servers, but
+    depends on a single one."""
     servers = frozenset[str]().union(*group.pools)
     return finding.effect == "no_server" and finding.failures[0].kind == "server" and len(servers) > 1
 
 
 def _is_weaker(finding: Finding, old: _Tally, new: _Tally) -> bool:
-    """Whether an access domain has more weak points like this one than before, and has not traded worse ones for it."""
+    """Whether an access domain has more weak points with this effect and kind of failure than before. They do not count
+    if they only replace other weak points that were at least as serious."""
     kind = finding.failures[0].kind
     if new[finding.effect, kind] <= old[finding.effect, kind]:
         return False
@@ -154,8 +157,9 @@ def _find_overloads(
 ) -> Steps:
     """Adds the new overloads among these addresses to `created`.
 
-    An overload is new if the failure of another server causes it after the change, and no failure did before. Addresses
-    that the change overloads without any failure are left out, because they already have a warning.
+    An overload is new if the failure of another server overloads the address after the change, but no failure did so
+    before the change. Addresses that the change overloads without any failure are left out, because they already have a
+    warning.
     """
     new = Search(*after, counted, addresses)
     yield from new.steps(_queried_users(new, addresses), ["server"])

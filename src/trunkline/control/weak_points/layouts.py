@@ -1,8 +1,8 @@
-"""Sorts access domains by how they decide, so that a failure is tried once for thousands of them.
+"""Groups access domains by how they choose their answers, so that a failure is tried once for thousands of them.
 
-A layout is all that decides the answers of an access domain, with positions in place of the names of pools and
-addresses: "two monitored servers in sequence" is one layout, whichever servers they are. A group is the access domains
-with the same layout and the same addresses. `steering.choose` decides for one example of each layout.
+A *layout* is everything that decides the answers of an access domain, with positions instead of the names of pools and
+addresses. "Two monitored servers in sequence" is one layout, whichever servers they are. A *group* consists of the
+access domains with the same layout and the same addresses. `steering.choose` runs for only one example of each layout.
 """
 
 from __future__ import annotations
@@ -139,7 +139,8 @@ class Trial:
 
 
 class Layout:
-    """Decides for `example`, whose addresses are `addresses`, on behalf of all access domains with its layout."""
+    """Computes the choices of one access domain, `example`, which stands for all access domains with the same layout.
+    `addresses` are the names of the example's addresses."""
 
     def __init__(self, example: AccessDomain, addresses: Sequence[str], groups: Groups) -> None:
         self.example = example
@@ -151,7 +152,7 @@ class Layout:
         self._clients = groups.clients
         self._pools = [groups.config.pools[ref.pool] for ref in example.pools]
         self.path_lines = (configured_lines(example, groups.config) | groups.location_lines) - {DEFAULT}
-        """The lines whose paths to the addresses are tried."""
+        """The lines for which the search tries a failure of the path to each address."""
         policies = {example.policy, *(pool.policy for pool in self._pools)}
         self.is_ranked = any(find_policy(policy).by_time for policy in policies)
         self.healthy = self._decide(statuses={}, before=None)
@@ -181,7 +182,7 @@ class Group:
     addresses: tuple[str, ...]
     """The names of the addresses, by position."""
     pools: dict[frozenset[str], str]
-    """The enabled pools of the first access domain, by their addresses that can still fail."""
+    """The names of the first access domain's enabled pools. The key is the pool's addresses that can still fail."""
     keys: list[str] = field(default_factory=list)
     counts: dict[Lines, Sequence[float]] = field(default_factory=dict)
     """The queries of all these access domains on each counted line, at all nodes."""
@@ -214,7 +215,8 @@ class _PoolContent(NamedTuple):
 
 
 class Groups:
-    """The groups of the access domains that have been added. Paths from `location_lines` are tried for all of them."""
+    """The groups of the access domains that have been added. For every group, the search also tries failures of the
+    paths from `location_lines`."""
 
     def __init__(
         self, config: Config, availability: Availability, table: LineTable, location_lines: frozenset[str]
@@ -303,7 +305,7 @@ class Groups:
         return position_of(active_member(owner, self.config)), ranking
 
     def _traits_of(self, name: str) -> Hashable:
-        """All that decisions read of an address, except its name and its endpoint."""
+        """All properties of an address that affect the choice of answers, except its name and its endpoint."""
         if name not in self._address_traits:
             address = self.config.addresses[name]
             override = self.config.overrides.get(name)

@@ -57,8 +57,9 @@ class Gains:
 class ServerGains:
     """The queries that the failure of a server moves, kept separately for the clients of each counted line.
 
-    For the clients that it cuts off, a failed path is a failed server. So these gains also apply to the paths to the
-    server, except for `undecided` groups: if no server is left, a failed path and a failed server have different rules.
+    When a path fails, the clients that are cut off see the same as if the server had failed. So these gains also apply
+    to failed paths to the server. The exception is the `undecided` groups, in which some clients have no server left:
+    in that case, a failed path and a failed server follow different rules.
     """
 
     def __init__(self) -> None:
@@ -69,8 +70,8 @@ class ServerGains:
 class Overloads:
     """The queries of each address without spill-over, and how failures change them.
 
-    Spill-over changes nothing while everything fits. So the answers are compiled, as `simulate` does, only for failures
-    after which something does not fit.
+    Spill-over changes nothing while all addresses are within their capacity. So the answers are compiled (as in
+    `simulate`) only for failures after which an address exceeds its capacity.
     """
 
     def __init__(self, state: EngineState, counted: Counted, addresses: Container[str]) -> None:
@@ -85,7 +86,7 @@ class Overloads:
         """Whether any access domain with queries uses spill-over."""
         self._server_gains: defaultdict[str, ServerGains] = defaultdict(ServerGains)
         self._cut_off: dict[Hashable, Clients] = {}
-        """By the `steering_of` a status: the clients to which an address with that status is unavailable."""
+        """The clients to which an address with a certain status is unavailable. The key is `steering_of(status)`."""
         self._clients_by_line: dict[Lines, list[Clients]] = {}
         self._client_sets: dict[Clients, Clients] = {}
 
@@ -108,7 +109,7 @@ class Overloads:
                     self._queries[group.addresses[position], is_local] += count * part
 
     def add_server_trial(self, server: str, trial: Trial, groups: Iterable[Group]) -> None:
-        """Remembers what the failure of a server moves for these groups, for `path_gains`."""
+        """Remembers which queries of these groups the failure of a server moves. `path_gains` uses this later."""
         gains = self._server_gains[server]
         for group in groups:
             if trial.lost_views:
@@ -126,8 +127,9 @@ class Overloads:
     def path_gains(self, server: str, status: Status) -> tuple[Gains, list[Group]] | None:
         """Derives the gains of a failed path from those of the failed server, which must have been tried before.
 
-        In `status`, only some lines reach the server. Returns the gains, and the groups that they do not cover. Returns
-        None if the path cuts off only a part of a counted line, because all groups must then be decided again.
+        `status` is the server's status after the path has failed, so only some lines reach the server. Returns the
+        gains, and the groups that these gains do not cover. Returns None if the failure cuts off only some clients of a
+        counted line, because all groups must then be decided again.
         """
         server_gains = self._server_gains[server]
         steering = steering_of(status)

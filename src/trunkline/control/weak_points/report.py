@@ -1,4 +1,5 @@
-"""Describes the findings of a search for users: the most queries first, and what is left out."""
+"""Turns the findings of a search into a report for users. Findings that affect the most queries come first, and notes
+say what the report leaves out."""
 
 from __future__ import annotations
 

@@ -49,7 +49,8 @@ async def find_weak_points(
     """Tries every failure of these kinds with the current documents and health. A node runs one search at a time.
 
     The search ends early after `seconds`, or when `is_abandoned` says that the result is no longer wanted.
-    Raises DocumentError for too many pairs, NotReady before the node answers or if other searches keep it busy.
+    Raises DocumentError if there are too many pairs. Raises NotReady if the node does not answer queries yet, or if
+    other searches keep it busy.
     """
     turn = _turns.setdefault(node, asyncio.Lock())
     try:

@@ -26,7 +26,7 @@ from trunkline.snapshot.views import View
 from trunkline.steering.client_groups import location_lines
 
 MAX_PAIRS = 10_000
-"""The most pairs of failures that are tried: those of 141 single failures."""
+"""The most pairs of failures that are tried. This is enough for all pairs of 141 single failures."""
 
 MAX_CACHED_TRIALS = 5000
 
@@ -50,7 +50,7 @@ class Finding:
 
 
 class _Loss(NamedTuple):
-    """A failure of these addresses leaves a group without a server on these lines. No `lines` means all lines."""
+    """A failure of these addresses leaves a group without a server on these lines. Empty `lines` means all lines."""
 
     addresses: frozenset[str]
     lines: frozenset[str]
@@ -66,7 +66,7 @@ class _Loss(NamedTuple):
 class Search:
     """One search in the answers of `state`. `findings`, `tried` and `planned` are valid after each step.
 
-    With `addresses`, only these servers fail, and only their loads are looked at.
+    If `addresses` is given, only failures of these servers are tried, and only their loads are checked.
     """
 
     def __init__(
@@ -88,7 +88,7 @@ class Search:
         self._groups_of: defaultdict[str, list[Group]] = defaultdict(list)
         """For each address, the groups that use it."""
         self._pool_users: defaultdict[frozenset[str], list[Group]] = defaultdict(list)
-        """For the addresses of each pool, the groups that use such a pool."""
+        """For each set of addresses, the groups that use a pool with these addresses."""
         self._pool_members: dict[str, frozenset[str]] = {}
         self._losses: defaultdict[Group, list[_Loss]] = defaultdict(list)
         self._overloaded_by: dict[Failure, set[str]] = {}
@@ -150,7 +150,7 @@ class Search:
             yield from self._pool_failures(are_servers_tried="server" in kinds)
 
     def _path_failures(self, servers: Iterable[str]) -> Iterator[Failure]:
-        """The failures of the paths to these servers, except to those whose own failure would go unnoticed."""
+        """The failures of the paths to these servers. A server is skipped if even its own failure goes unnoticed."""
         for name in servers:
             status_if_failed = self._status(name)
             if status_if_failed.available:
@@ -193,10 +193,11 @@ class Search:
         return {name: status for name, status in statuses.items() if not status.steers_as(present[name])}
 
     def _try(self, failures: tuple[Failure, ...]) -> Steps:
-        """Lets one failure, or a pair, happen, and notes the findings."""
+        """Simulates one failure or a pair of failures, and notes the findings."""
         failure = failures[0]
         is_single = len(failures) == 1
-        # For the clients that it cuts off, a failed path is a failed server. So they lose no more than with the server.
+        # When a path fails, the clients that are cut off see the same as if the server had failed. So if the server's
+        # failure has been tried, the path's failure cannot reveal a further loss.
         is_known_path = is_single and failure.kind == "path" and failure.name in self._tried_servers
         if (
             is_known_path
@@ -367,7 +368,8 @@ def _by_position(positions: Iterable[int | None], statuses: Iterable[Status]) ->
 
 
 def _queries_from(group: Group, trial: Trial, views: Collection[View]) -> float:
-    """The queries of a group from the clients with these views. A line counts as a whole if it has any of them."""
+    """The queries of a group from the clients with these views. If a line has any such clients, all its
+    queries count."""
     return sum(queries[index] for lines, queries in group.counts.items() for index in trial.indexes_of(lines, views))
 
 
