@@ -60,9 +60,11 @@ class Counters:
     limited_slipped: int
     """Responses that were truncated by the rate limit."""
     shed: int
-    """Responses that an overloaded queue of AF_XDP dropped. Only errors, and names that no zone lists, are dropped."""
+    """Responses that an overloaded queue of AF_XDP dropped. It drops only error responses, and responses for names that
+    no zone lists."""
     socket_shed: int
-    """Responses that an overloaded UDP socket dropped. Only errors, and names that no zone lists, are dropped."""
+    """Responses that an overloaded UDP socket dropped. It drops only error responses, and responses for names that no
+    zone lists."""
     socket_overflowed: int
     """Datagrams that the kernel dropped at a UDP socket, usually because its buffer was full."""
     connections_open: int
@@ -342,7 +344,8 @@ class Engine:
     def enable_dnstap(self, destination: DnstapDestination, identity: str) -> None:
         """Log every response with dnstap, under the server name `identity`. Call it before `start`.
 
-        The destination is opened after `start`, and again after each failure. `stop` waits up to two seconds for it.
+        The destination is opened after `start`, and again after each failure. `stop` waits up to two seconds for the
+        destination to take the remaining messages.
         """
         self._native.enable_dnstap(destination.kind, destination.target, identity)
         self._dnstap_destination = destination
@@ -378,7 +381,8 @@ class Engine:
     def select_xdp(self, name: str, destinations: Sequence[XdpDestination], mtu: int) -> None:
         """Take only the queries to these destinations from an interface. At most 4,096 destinations are used.
 
-        Each destination must be covered by a bound address, whose socket sends the responses that exceed the MTU.
+        Each destination must be covered by a bound address, because responses that exceed the MTU are sent through the
+        ordinary socket of that address.
         """
         self._native.select_xdp(name, destinations, mtu)
 
@@ -403,7 +407,7 @@ class Engine:
         self._excluded[transport, code] += 1
 
     def include(self, transport: str, code: int) -> None:
-        """Add a response that Python sent to the counters."""
+        """Count a response that Python has sent."""
         if code in CODES:
             self._excluded[transport, CODES[code]] -= 1
 

@@ -133,7 +133,7 @@ def running(setup: ExampleSetup) -> Iterator[ExampleSetup]:
 def taken_ports(setup: ExampleSetup) -> list[str]:
     """Describes each port that the example needs and that another process uses.
 
-    The answers of that process could be mistaken for those of the example.
+    The example must not start then, because the other process's answers could be mistaken for the example's.
     """
     needed_ports = [
         ("127.0.0.1", setup.dns_port, socket.SOCK_DGRAM, "for DNS"),

@@ -13,7 +13,8 @@ from typing import Any
 class Server(ThreadingTCPServer):
     """A server that does not log connection errors.
 
-    They are common after the server was paused, because health checks have given up and closed their connections.
+    Such errors are common after the server was paused, because health checks have given up and closed their
+    connections.
 
     HTTPServer is not used, because it looks up the name of its address, which takes ten seconds without a resolver.
     """

@@ -35,7 +35,7 @@ class BulkEdit(Part):
 
 
 def edited(domains: Iterable[AccessDomain], edit: BulkEdit) -> Iterator[AccessDomain]:
-    """The access domains that the edit changes, in their new form."""
+    """The new version of each access domain that the edit changes."""
 
     @cache
     def changed_fields(settings: SharedSettings) -> dict[str, Any]:

@@ -48,8 +48,9 @@ MAX_LIST_LENGTH = 65_535
 """The engine stores positions of pools and addresses in 16 bits, so the settings cannot allow longer lists."""
 
 KINDS_AFFECTING_ALL = (Zone.kind, CustomLine.kind, Settings.kind, ContactGroup.kind, Team.kind)
-"""After a change of one of these kinds, all documents are checked: access domains do not name their zone, the limits in
-the settings apply to every document, and references to custom lines, contact groups and teams have no index."""
+"""After a change of one of these kinds, all documents are checked, because no index says which documents it
+affects. Access domains have no reference to their zone, the limits in the settings apply to every document, and
+references to custom lines, contact groups and teams are not indexed."""
 
 _INVISIBLE = re.compile("[\x00-\x1f\x7f-\x9f\u00ad\u200b\u200e\u200f\u2028-\u202e\u2060-\u2069\ufeff]")
 """Control, invisible and bidirectional characters. Joiners (U+200C, U+200D) are allowed, because some scripts need
@@ -67,8 +68,8 @@ _PLAIN_DOMAIN_NAME = re.compile(r"(?:\*\.)?[a-z0-9_.-]*[a-z]")
 def check(config: Config, known_lines: Container[str], changed: Collection[Key] | None = None) -> list[Problem]:
     """Every problem between the documents of a config. `known_lines` are the codes of the built-in lines.
 
-    With `changed`, only the documents that these changes can affect are checked. Each problem names its source by the
-    document's kind and key, as in "pool Global", because the document's file is not known at this point.
+    If `changed` is given, only the documents that these changes can affect are checked. The source of each problem is
+    the document's kind and key, as in "pool Global", because the document's file is not known at this point.
     """
     problems: list[Problem] = []
     once_per_settings = OncePerSettings()
@@ -323,8 +324,11 @@ def _affected(config: Config, changed: Collection[Key] | None) -> Iterable[Docum
 
 
 def _neighbours(document: Document) -> Iterator[Key]:
-    """The documents that a document refers to, because they may now have too many referrers. For an access domain, the
-    access domains with the same name and any type are included too."""
+    """The other documents to check after a change of this document.
+
+    These are the documents that it refers to, because they may now have too many referrers. For an access domain, the
+    access domains with the same name and any type are included too.
+    """
     match document:
         case Address():
             yield from ((Monitor.kind, ref.monitor) for ref in document.monitors)

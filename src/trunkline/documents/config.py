@@ -62,7 +62,8 @@ _KINDS_WITH_DEPENDENTS = (
 class _Step(NamedTuple):
     """One change: the identity of the config that it was applied to, and the documents that it wrote or deleted.
 
-    The keys are kept in the order of the change. That is also their order in memory, in which reading is much faster.
+    The keys are kept in the order of the change. That is also their order in memory, and reading them in that order
+    is much faster.
     """
 
     base: object
@@ -121,8 +122,10 @@ class Config:
         return after
 
     def is_after(self, before: Config, keys: Collection[Key]) -> bool:
-        """Whether this config came from `before` in one change that wrote or removed exactly these `keys`, which must
-        have no duplicates."""
+        """Whether this config came from `before` in one change that wrote or removed exactly these `keys`.
+
+        `keys` must not contain duplicates.
+        """
         if not self._steps:
             return False
         last_step = self._steps[-1]
@@ -201,8 +204,8 @@ class Config:
     node_schemas = _of_kind(node_documents.NodeSchema)
     """What the release of each node can read, by location."""
     active_members = _of_kind(node_documents.ActiveMember)
-    """The member in use for each non-preemptive sequence, which does not return to an earlier member that recovers. The
-    key is the owner of the list: `access_domain gtm.example.com/A`, or `pool Global`."""
+    """The member in use for each non-preemptive sequence. Such a sequence does not return to an earlier member that
+    recovers. The key is the owner of the list: `access_domain gtm.example.com/A`, or `pool Global`."""
     rankings = _of_kind(node_documents.Ranking)
     """The order of the members of lists with the policy `fastest`, by the owner of the list."""
     found_lines = _of_kind(node_documents.FoundLines)
@@ -212,7 +215,7 @@ class Config:
     zone_keys = _of_kind(ZoneKeys)
     """The keys of signed zones, by zone."""
     zone_deletions = _of_kind(node_documents.ZoneDeletion)
-    """For each zone, the latest deletion of a document that changed the records that its secondaries get."""
+    """For each zone, the last time that the deletion of a document changed the records for the zone's secondaries."""
     kept_serials = _of_kind(node_documents.KeptSerial)
     """For each zone, the SOA serial from which it continues counting, so that its serial never decreases."""
 
@@ -320,8 +323,9 @@ class Config:
     def referrers(self, kind: str, key: str) -> tuple[Key, ...]:
         """The keys of the documents that refer to the document with this kind and key.
 
-        An override, silence, active member, ranking or last good record is treated as if the document that it is about
-        referred to it, because that document depends on it.
+        Overrides, silences, active members, rankings and last good records each belong to another document. That
+        document depends on them, so it counts as their referrer. For example, an address is the referrer of its
+        override.
         """
         if kind in REFERRER:
             return tuple([(REFERRER[kind], name) for name in self._index.referrers[kind].get(key, ())])

@@ -57,8 +57,8 @@ MAX_ENTRIES = 6
 
 
 def difference_lines(differences: Iterable[FieldChange], fields: Iterable[str]) -> list[str]:
-    """The changes of one document in a plan, one line per field. If `differences` is empty, the lines have only the
-    names in `fields`."""
+    """The changes of one document in a plan, as one line of text per field. If `differences` is empty, the result is
+    just the field names in `fields`."""
     lines = [change_text(change.field, change.before, change.after) for change in differences]
     return lines or list(fields)
 
@@ -155,8 +155,8 @@ def _shown_header(name: str, headers: Mapping[str, str]) -> str | None:
 def _member_changes(field: str, old: Sequence[Part], new: Sequence[Part]) -> Iterator[FieldChange]:
     """The changes in a list of members.
 
-    Inserting or removing a member renumbers the members after it. So changed serials are not reported if each serial
-    equals its position, and the members that are in both lists have kept their order.
+    Inserting or removing a member renumbers the members after it. Such changes of serials are not reported, provided
+    that each serial equals its member's position, and that the members in both lists have kept their order.
     """
     before = _by_name(old)
     after = _by_name(new)

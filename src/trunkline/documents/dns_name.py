@@ -27,7 +27,7 @@ MAX_NAME_LENGTH = 253
 """The maximum number of characters in the ASCII form of a name (RFC 1035 section 2.3.4)."""
 
 _NORMALIZED = re.compile(r"[a-z0-9_*-]{1,63}(?:\.[a-z0-9_*-]{1,63})*")
-"""Matches normalized names without escapes, which most names are. They need no parser unless they are too long."""
+"""Matches normalized names without escapes. Most names are like this, and need no parser unless they are too long."""
 
 
 def normalize_name(text: str) -> str:
@@ -131,8 +131,11 @@ def normalize_hosted_name(text: str) -> str:
 
 
 def host_in_url(name: str) -> str:
-    """The host part of a text that is a URL or has a port or path. Returns an empty string if the text is a plain
-    domain name, and a description for use in a message if no host is found."""
+    """The host part of a text that is a URL or has a port or path.
+
+    Returns an empty string if the text is a plain domain name. If no host is found, returns the words "a name such as
+    example.com", which a message can show instead of the host.
+    """
     if not _URL.match(name) and _TOP_LABEL.fullmatch(name.rpartition(".")[2]):
         return ""
     match = _HOST_IN_URL.match(name)

@@ -129,8 +129,8 @@ class Document(Part):
 
     @classmethod
     def lacks_field(cls, field: str) -> Reason | None:
-        """For a field that this class lacks: a reason that names the other classes of the same kind that have it. None
-        if no class has the field."""
+        """Explains an unknown field: the reason says which other classes of this kind have the field. Returns None if
+        no class has it."""
         return None
 
 

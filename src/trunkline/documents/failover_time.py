@@ -46,7 +46,7 @@ def monitor_failover(monitor: Monitor) -> Reason:
 def address_detection_time(address: Address, monitors: Mapping[str, Monitor]) -> int | None:
     """The seconds from the failure of a server until its address is down; None if health checks do not decide that.
 
-    The judgement decides how many of its monitors must have detected the failure.
+    The address's `judgement` decides how many of its monitors must have detected the failure.
     """
     if address.mode == "manual" or not address.monitors:
         return None
@@ -63,7 +63,7 @@ def address_detection_time(address: Address, monitors: Mapping[str, Monitor]) ->
 def domain_failover(domain: AccessDomain, config: Config, old_ttl: int = 0) -> Reason:
     """How soon clients of an access domain get another answer when any of its addresses fails, as a sentence.
 
-    `old_ttl` is the TTL that the access domain is about to give up. Caches keep their present answers for that long.
+    If the TTL is being changed, `old_ttl` is the TTL before the change. Caches keep their present answers that long.
     """
     times = {address.name: address_detection_time(address, config.monitors) for address in _addresses(domain, config)}
     detection_times = [time for time in times.values() if time is not None]

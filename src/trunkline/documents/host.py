@@ -12,7 +12,8 @@ TYPE_OF_POOL: Mapping[str, AddressType] = {"IPv4": "A", "IPv6": "AAAA"}
 
 
 def shown_endpoint(endpoint: str, *, is_flattened: bool) -> str:
-    """An endpoint as statuses, previews and logs show it. A host name without the word ALIAS is a CNAME."""
+    """An endpoint as statuses, previews and logs show it. A flattened host name is preceded by the word ALIAS; any
+    other host name is answered as a CNAME."""
     return f"ALIAS {endpoint}" if is_flattened else endpoint
 
 

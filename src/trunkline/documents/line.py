@@ -36,7 +36,8 @@ Asn = Annotated[_Number, BeforeValidator(_parse_asn, json_schema_input_type=_Num
 
 
 def parse_prefix(text: str) -> IPNetwork:
-    """Parses a CIDR prefix. Raises ValueError with the reason, which names the right prefix if host bits are set."""
+    """Parses a CIDR prefix. Raises ValueError with a reason. If host bits are set, the reason suggests the correct
+    prefix."""
     with suppress(ValueError):
         return read_network(text)
     try:

@@ -1,4 +1,4 @@
-"""Finds lines by their English or Chinese names: China Telecom and 中国电信 are the line telecom.
+"""Finds lines by their English or Chinese names: "China Telecom" and "中国电信" both mean the line `telecom`.
 
 A node needs this before its first answer, so it imports no document classes, which load slowly.
 """

@@ -24,8 +24,8 @@ LAST_SECOND = 253_402_300_799
 """The end of the year 9999 in UTC, the latest end of an override."""
 
 MIN_SECONDS_APART = 12 * 3600
-"""Starts that are closer together are the same occurrence. Nodes with different time zone data may disagree on a start
-by an hour, and must not run the occurrence twice."""
+"""Two starts that are closer together than this count as the same occurrence. Nodes with different time zone data may
+compute starts that differ by an hour, and must not run the occurrence twice."""
 
 
 class Occurrence(NamedTuple):
@@ -145,8 +145,9 @@ class Maintenance(Document):
         """The starts of a series that are later than `after`. Each is counted from the first start, so that a change
         of the clocks affects only its own day.
 
-        A time that the clocks skip is moved forward with them, from 02:30 to 03:30. Of a time that occurs twice, the
-        first is used. A machine that lacks the time zone keeps the UTC offset of the first start.
+        If the clocks skip the time of a start, the start moves forward with them, for example from 02:30 to 03:30. If
+        the time occurs twice, the earlier moment is used. A machine that lacks the time zone keeps the UTC offset of
+        the first start.
         """
         if not self.repeat:
             return

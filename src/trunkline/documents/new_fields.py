@@ -1,8 +1,8 @@
 """Leaves a new field out of JSON while it has its default, because older clients, agents and nodes refuse unknown
 fields.
 
-A field is new unless `data/always_serialized.json` lists it under the name of its class. That file has the fields with
-a default that programs can rely on finding in every response. It never gets new entries.
+A field is new unless `data/always_serialized.json` lists it under the name of its class. The fields in that file
+have a default too, but programs can rely on finding them in every response. The file never gets new entries.
 """
 
 from __future__ import annotations

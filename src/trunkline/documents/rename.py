@@ -34,7 +34,7 @@ _REFERRERS: Mapping[str, Mapping[str, str]] = {
     CustomLine.kind: {Pool.kind: "addresses.lines", AccessDomain.kind: "pools.lines", Location.kind: "lines"},
     ContactGroup.kind: {AccessDomain.kind: "alert_groups", Settings.kind: "alert_groups"},
 }
-"""For each kind that can be renamed: the kinds that refer to it, each with the path of the field with the name."""
+"""For each kind that can be renamed: the kinds that refer to it, and the path of the field that holds the name."""
 
 RENAMABLE = tuple(_REFERRERS)
 """Kinds that can be renamed. Zones and access domains cannot, because resolvers query their names."""

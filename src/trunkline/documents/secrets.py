@@ -1,8 +1,13 @@
 """The secrets in documents, and the placeholder that is shown instead.
 
-Secrets are the URLs of alert channels, the values of headers whose names suggest credentials, request bodies and
-payloads that contain such names, TSIG keys, the keys of client certificates, and the client secret for sign-in. A
-document that is written with a placeholder keeps the stored secret.
+These are secrets:
+
+- the URLs of alert channels
+- the values of headers whose names suggest credentials
+- request bodies and payloads that contain a word that suggests credentials
+- TSIG keys, the keys of client certificates, and the client secret for sign-in
+
+A document that is written with a placeholder keeps the stored secret.
 """
 
 from __future__ import annotations
@@ -83,7 +88,7 @@ def _with_client_secret(settings: Settings, secret: str) -> Settings:
 
 
 def without_private_key(document: D) -> D:
-    """The document with a placeholder for the key of its client certificate, which no role may read."""
+    """The document with a placeholder for the key of its client certificate. No role may read that key."""
     if isinstance(document, TlsMonitor) and document.client_key:
         return document.model_copy(update={"client_key": HIDDEN})
     return document

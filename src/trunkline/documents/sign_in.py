@@ -118,7 +118,8 @@ def rights_of(groups: Collection[str], rules: Iterable[GroupRule]) -> Rights | N
     """The highest role that a rule gives to one of these groups; None if no rule applies.
 
     Only the rules with that role decide on the teams, so a team that the user may only view does not become writable.
-    Teams are not compared with the configuration: a missing team permits nothing, while no team permits everything.
+    Teams that are missing in the configuration stay in the result. Such a team permits nothing, whereas an empty list
+    of teams would permit everything.
     """
     matching_rules = [rule for rule in rules if rule.group in groups]
     for role in USER_ROLES:

@@ -49,7 +49,7 @@ def with_urgent_changes(answered: Config, newest: Config) -> Config:
 def delayed(keys: Collection[Key], answered: Config, newest: Config) -> set[Key]:
     """The documents among `keys` that must wait for a staged change, although their own kind is not staged.
 
-    - If a staged change deletes an address, as a rename does, its override stays in effect until that change applies.
+    - If a staged change deletes or renames an address, the address's override stays in effect until the change applies.
     - Nodes determine active members and last good addresses from other documents. While those documents differ between
       nodes, each node would overwrite what another has written.
     - The serial of a zone increases together with its records.

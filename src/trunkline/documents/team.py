@@ -47,7 +47,7 @@ class Team(Document):
 
 
 class NameOwners:
-    """Finds the team of a DNS name: the one that lists the name, or else its closest ancestor."""
+    """Finds the team of a DNS name: the team that lists the name, or else the team that lists the closest ancestor."""
 
     def __init__(self, teams: Iterable[Team]) -> None:
         self._team_by_name = {name: team.name for team in teams for name in team.names}
@@ -75,4 +75,6 @@ def team_of(document: Document, owners: NameOwners) -> str | None:
     """The team of an object; None if it is shared. An access domain or a zone belongs to the team of its name."""
     if document.kind in ("access_domain", "zone"):
         return owners.team_of(document.name)
-    return document.team or None if isinstance(document, TeamObject) else None
+    if isinstance(document, TeamObject) and document.team:
+        return document.team
+    return None

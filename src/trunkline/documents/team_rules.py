@@ -22,7 +22,7 @@ from trunkline.reasons.reason import Reason
 
 
 def team_problems(document: Document, config: Config) -> FieldProblems:
-    """The problems of an object with teams."""
+    """The problems of an object that concern teams."""
     if isinstance(document, Team):
         yield from _names_of_other_teams(document, config)
         return

@@ -29,7 +29,7 @@ from trunkline.reasons.reason import Reason
 
 
 def warn(config: Config, changed: Iterable[Key] | None = None) -> list[Problem]:
-    """All warnings about a valid config; with `changed`, only the warnings that these documents can have caused."""
+    """All warnings about a valid config. If `changed` is given, only the warnings that these changes can cause."""
     once_per_settings = OncePerSettings()
     host_warnings = HostWarnings(config)
     warnings = []

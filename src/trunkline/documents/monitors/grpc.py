@@ -107,8 +107,8 @@ def _varint(number: int) -> bytes:
 
 
 def _serving_state(body: bytes) -> int:
-    """The serving state in field 1 of a HealthCheckResponse, which omits the field if it is 0. Returns -1 if the body
-    is not such a message."""
+    """The serving state in field 1 of a HealthCheckResponse. A response without that field has state 0. Returns -1 if
+    the body is not such a message."""
     length = int.from_bytes(body[1:_HEADER_SIZE])
     message = body[_HEADER_SIZE : _HEADER_SIZE + length]
     if len(body) < _HEADER_SIZE or len(message) != length:

@@ -254,7 +254,7 @@ class HttpsMonitor(TlsMonitor, WebMonitor):
     certificate_days: int | None = Field(
         None, strict=True, ge=1, le=825, description="warn when the certificate expires within this number of days"
     )
-    certificate_fails: bool = Field(False, description="true: the check fails in that case")
+    certificate_fails: bool = Field(False, description="true: expiry within certificate_days fails the check")
 
     def judge(self, reply: HttpReply) -> CheckResult:
         """Evaluates the reply as for http, and then by the remaining validity of the certificate."""

@@ -38,8 +38,8 @@ def load_text(reply: HttpReply, header: str) -> str:
 
 
 def read_utilisation(text: str) -> float | Reason:
-    """The utilisation that a header's value states, where 1 is full; or else why the value is ignored. Of several
-    figures, the highest counts."""
+    """The utilisation that a header's value states, where 1 is full. If there are several figures, the highest counts.
+    If the value is unusable, returns the reason instead."""
     if not text:
         return Reason("load_missing")
     figures = _figures(text)
@@ -53,7 +53,7 @@ def read_utilisation(text: str) -> float | Reason:
 
 
 def _figures(text: str) -> list[float]:
-    """The numbers in a header's value; none if any part of it is not a number."""
+    """The numbers in a header's value; an empty list if any part of the value is not a number."""
     parts: list[str] = []
     for value in _LIST_COMMA.split(text):
         has_decimal_point = "." in value

@@ -109,7 +109,7 @@ class Monitor(TeamObject):
 
     @classmethod
     def lacks_field(cls, field: str) -> Reason | None:
-        """Names the protocols that have the field."""
+        """A reason that lists the protocols that have the field; None if no protocol has it."""
         protocols = sorted(name for name, model in PROTOCOLS.items() if field in model.model_fields)
         if not protocols:
             return None

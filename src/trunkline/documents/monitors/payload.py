@@ -52,8 +52,8 @@ def quoted(text: str) -> str:
 def quoted_reply(reply: bytes, sent: str) -> str:
     """The beginning of a server's reply, in quotes, with escapes for all bytes that are not printable ASCII.
 
-    Servers repeat requests in their error messages. So if the payload that was `sent` is a secret, its words are hidden
-    in the reply.
+    Servers repeat requests in their error messages. So if the payload that was `sent` is a secret, each word of that
+    payload is hidden in the reply.
     """
     if is_secret_payload(sent):
         reply = _without_words(reply[:_MASKED_BYTES], sent.encode())

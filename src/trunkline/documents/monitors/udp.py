@@ -1,6 +1,6 @@
 """The udp monitor: sends a datagram.
 
-Without an expected reply only a refused port counts as down, because many UDP services send no reply.
+If the monitor expects no reply, only a refused port counts as down, because many UDP services send no reply.
 """
 
 from __future__ import annotations

@@ -35,7 +35,7 @@ _END_OF_FILE = "\x1a"
 """Ctrl-Z, which marked the end of text in DOS; some editors still write it."""
 
 GUESSED = "GB 18030"
-"""The only encoding that is guessed, as warnings name it."""
+"""The name of the only encoding that is guessed, spelled as it appears in warnings."""
 
 
 _ARCHIVE_SIGNATURES = (b"\x1f\x8b", b"PK\x03\x04", b"BZh", b"\xfd7zXZ", b"7z\xbc\xaf", b"\x28\xb5\x2f\xfd")
@@ -84,7 +84,7 @@ def encoding_of(head: bytes) -> str:
 def decode(data: bytes, *, keep_bytes: bool = False) -> Decoded:
     """The text of a file or a request.
 
-    With `keep_bytes`, GB 18030 is not tried, and invalid bytes become surrogates. Use it if a format allows any byte.
+    Set `keep_bytes` if the format allows any byte. GB 18030 is then not tried, and invalid bytes become surrogates.
     """
     encoding = encoding_of(data)
     if encoding != "utf-8":

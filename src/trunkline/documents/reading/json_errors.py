@@ -1,7 +1,8 @@
 """Handles common mistakes in YAML and JSON texts.
 
 Mistakes in JSON are explained here, because the YAML reader would report a misleading cause. Two other things are
-corrected: punctuation from Chinese input methods and web pages, and the surrogate escapes of JSON, which YAML lacks.
+corrected automatically: punctuation from Chinese input methods and web pages, and JSON's surrogate escapes, which YAML
+does not support.
 """
 
 from __future__ import annotations

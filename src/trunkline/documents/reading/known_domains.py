@@ -1,4 +1,4 @@
-"""A cache with which access domains that differ only in their name are validated once instead of one by one.
+"""A cache of validated access domains. If many differ only in their name, only the first has to be validated.
 
 Such access domains then also share their values in memory.
 """
@@ -26,7 +26,7 @@ _known: dict[bytes, AccessDomain] = {}
 def domain_in_data(data: Any) -> AccessDomain | None:
     """The access domain in parsed YAML or JSON; None if the caller must read it in the usual way.
 
-    That is needed if there are errors or warnings to report, if the name is not normalized, or if the data are large.
+    The result is None if there are errors or warnings to report, the name is not normalized, or the data are large.
     """
     name = data.get("name") if isinstance(data, dict) else None
     if not isinstance(name, str) or not is_normalized(name):

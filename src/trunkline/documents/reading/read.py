@@ -58,7 +58,7 @@ Progress = Callable[[int, int], None]
 def read_texts(
     texts: Iterable[tuple[str, str]], progress: Progress = lambda done, total: None
 ) -> tuple[ParsedDocument, ...]:
-    """All documents in these pairs of a source name and a YAML text. Raises DocumentError with all their problems.
+    """All documents in the `texts`, which are pairs (source name, YAML text). Raises DocumentError with all problems.
 
     Invalid texts are parsed again with full-width punctuation replaced by ASCII.
     """

@@ -45,7 +45,7 @@ _QUOTING_PARAMETERS = ("word", "found", "given", "tag", "name")
 """The parameters of syntax errors that quote the text."""
 
 CREDENTIAL_WORDS = re.compile("auth|cookie|token|secret|pass|key|session|credential|signature", re.IGNORECASE)
-"""Matches the names of headers, and the requests, that seem to contain credentials."""
+"""Matches words that suggest credentials. It is searched for in header names and in requests."""
 
 
 def is_secret_payload(payload: str) -> bool:
@@ -88,7 +88,8 @@ def _first_word(text: str) -> str:
 
 
 def shown_value(data: Any, text: str) -> str:
-    """What a message may show of `data`: normally `text`, its short form; if it has secrets, a form without them."""
+    """What a message may show of `data`. Normally that is `text`, the short form of the data. If the data contain
+    secrets, the result leaves the secrets out."""
     if isinstance(data, str):
         public = without_credentials(data)
         return text if public == data else reprlib.repr(public)
@@ -126,8 +127,8 @@ def without_text(reason: Reason) -> Reason:
 def is_near_secret(text: str, line: int) -> bool:
     """Whether this line of a text, counted from 1, may have a secret.
 
-    It may if a word that suggests a secret, such as "token", is in the line itself, in the lines just before it, or in
-    a less indented line that encloses it.
+    That is assumed if a word that suggests a secret, such as "token", is in the line itself, in the lines just before
+    it, or in a less indented line that encloses it.
     """
     lines = text.split("\n")[:line]
     indent = len(lines[-1]) - len(lines[-1].lstrip()) if lines else 0

@@ -211,7 +211,7 @@ class YamlBuilder:
         return self._repeated(self._anchored[event.anchor], line)
 
     def _repeated(self, value: Any, line: int) -> Any:
-        """Returns a value that is used once more. Raises DocumentError if too many are."""
+        """Counts a repeated use of a value, and returns the value. Raises DocumentError if too many values repeat."""
         self._repeated_values += _count_values(value)
         if self._repeated_values > MAX_REPEATED:
             raise self._error(line, Reason("yaml_aliases", limit=MAX_REPEATED))
@@ -280,7 +280,7 @@ def _as_windows_1252(surrogate: re.Match[str]) -> str:
 
 
 _SURROGATE_TO_PRIVATE_USE = {0xDC00 + byte: 0xF700 + byte for byte in range(0x80, 0x100)}
-"""libyaml refuses surrogates. So while it parses, the surrogates of invalid bytes are private-use characters."""
+"""libyaml refuses surrogates. So before parsing, the surrogates of invalid bytes become private-use characters."""
 _PRIVATE_USE_TO_SURROGATE = {private: surrogate for surrogate, private in _SURROGATE_TO_PRIVATE_USE.items()}
 _INVALID_BYTE = re.compile("[\uf780-\uf7ff]")
 """Matches a private-use character that stands for an invalid byte."""

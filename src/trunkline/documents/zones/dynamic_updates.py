@@ -119,7 +119,8 @@ def _is_pattern(entry: str) -> bool:
 
 
 def _covers(entry: str, name: dns.name.Name, origin: dns.name.Name) -> bool:
-    """Whether an entry of `names` covers the name. With a final `.*`, its labels may be anywhere in the name."""
+    """Whether an entry of `names` covers the name. If the entry ends with `.*`, its other labels may be anywhere in
+    the name."""
     if not _is_pattern(entry):
         return name.is_subdomain(dns.name.from_text(entry, origin))
     fixed_labels = dns.name.from_text(_fixed_part(entry) or "@", None).canonicalize().labels

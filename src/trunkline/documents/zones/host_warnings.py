@@ -1,7 +1,7 @@
-"""Warnings about records that point to a host: the host is an alias, or the record lets clients bypass steering.
+"""Warns if a record points to a host that is an alias, or if such a record lets clients bypass steering.
 
 The record and the host can be in different zones. If the host is an access domain, the warning is reported for the
-access domain and not for the zone, because a change of its pools can cause the warning.
+access domain and not for the zone, because a change of the access domain's pools can cause the warning.
 """
 
 from __future__ import annotations

@@ -124,7 +124,7 @@ _APEX_LABEL = re.compile(r"(?<!\\)\.@(?:\.?$|(?=\.))|^@\.(?=.)")
 
 
 class OctalEscape(NamedTuple):
-    """The first escape that shows that a file uses octal escapes: its line, and the decoded word that contains it."""
+    """The first escape in a file that can only be octal: its line number, and the decoded word that contains it."""
 
     line: int
     word: str

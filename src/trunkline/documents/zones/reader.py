@@ -86,7 +86,7 @@ class ZoneReader:
         self._skipped: set[str] = set()
         self._problems: list[Problem] = []
         self._aliased_types: dict[dns.name.Name, set[str]] = {}
-        """For each name with an alias of Route 53, the types for which the file has one."""
+        """For each name with a Route 53 alias, the record types (A, AAAA) for which the file has an alias."""
 
     def read(self, text: str, file: str) -> None:
         """Reads a whole file; raises DocumentError with file and line of each problem."""
@@ -99,7 +99,7 @@ class ZoneReader:
         self._warn_of_added_types()
 
     def _warn_of_added_types(self) -> None:
-        """An ALIAS record answers A and AAAA, also if Route 53 had an alias for only one of them."""
+        """Warns if Route 53 had an alias for only one of A and AAAA, because an ALIAS record answers both types."""
         for name, types in self._aliased_types.items():
             for type_ in {"A", "AAAA"} - types:
                 if (name, RdataType[type_]) not in self._sets:
@@ -107,7 +107,8 @@ class ZoneReader:
                     self._warnings.append(Problem(self._sets[name, ALIAS].location, "", reason))
 
     def _refuse_doubled_apex(self) -> None:
-        """Reports NS records that miss the apex only because their name has no final dot, with their line."""
+        """Raises DocumentError if the NS records are meant for the apex, but their name lacks the final dot. The error
+        has the line number of these records."""
         name_servers = self._sets.get((self._doubled_apex, RdataType.NS))
         if name_servers and (self._zone, RdataType.NS) not in self._sets:
             zone = to_text(self._zone)
@@ -242,13 +243,14 @@ class ZoneReader:
         self._add(owner, ttl, rdata)
 
     def _has_several_targets(self, owner: dns.name.Name, rdata: dns.rdata.Rdata) -> bool:
-        """Whether an alias of Route 53 has a routing policy, or another target than an earlier one of its name."""
+        """Whether a Route 53 alias has a routing policy, or its target differs from that of an earlier alias with the
+        same name."""
         earlier = self._sets.get((owner, ALIAS))
         has_other_target = earlier is not None and data_text(rdata) not in earlier.texts
         return has_other_target or bool(_ROUTE_53_ROUTING.search(lexer.comment_in(self._last_line)))
 
     def _warn_of_lost_settings(self, owner: dns.name.Name, type_: RdataType) -> None:
-        """Some providers export what decides their answers only as a comment after the record."""
+        """Warns about routing or proxy settings that are lost, because the provider exports them only as a comment."""
         if ";" not in self._last_line:
             return
         comment = lexer.comment_in(self._last_line)

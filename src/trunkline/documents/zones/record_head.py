@@ -43,8 +43,11 @@ _COMMON = ("A", "AAAA", "CAA", "CNAME", "DNAME", "DS", "HTTPS", "MX", "NAPTR", "
 
 
 class Head(NamedTuple):
-    """`ttl` is None if it is not given; `data` are the words after the type. `aliased_type` is A or AAAA for an
-    alias of Route 53, which has one type where an ALIAS record has both."""
+    """A record without its owner name. `ttl` is None if it is not given, and `data` are the words after the type.
+
+    `aliased_type` is set only for a Route 53 alias. Such an alias is for either A or AAAA, whereas an ALIAS record
+    answers both types.
+    """
 
     ttl: int | None
     type: RdataType

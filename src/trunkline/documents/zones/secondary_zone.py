@@ -1,7 +1,7 @@
 """Records that do not come from configuration files, but from primary servers, dynamic updates or zone files.
 
-When the document of a stored zone is applied, these records are kept, so that a file without them can be applied again.
-If the document has such records itself, they are used only while none are stored. That lets a backup restore them.
+When a zone's document is applied again, the stored records of these kinds are kept, so the file need not contain them.
+If the document does contain such records, they are used only if none are stored. That lets a backup restore them.
 """
 
 from __future__ import annotations
@@ -58,7 +58,7 @@ def _listed_twice(field: str, noun: str, servers: Sequence[str]) -> FieldProblem
 
 def can_affect_others(before: Zone | None, after: Zone) -> bool:
     """Whether a change of a zone can conflict with other documents, which then have to be checked. Most dynamic updates
-    cannot, and that saves checking many thousands of access domains."""
+    cause no conflict, so they need no check of many thousands of access domains."""
     other_fields = Zone.model_fields.keys() - {"dynamic_records"}
     if before is None or any(getattr(before, name) != getattr(after, name) for name in other_fields):
         return True

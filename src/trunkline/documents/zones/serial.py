@@ -96,7 +96,7 @@ def _has_copies(zone: Zone) -> bool:
 class _UsedSerials:
     """The lowest and the highest serial of a zone that other servers may have.
 
-    `is_reusable` says that no server could transfer the zone, so its serial may be used again.
+    `is_reusable` is True if no server was able to transfer the zone. The same serial may then be used again.
     """
 
     lowest: int
@@ -111,7 +111,7 @@ class _UsedSerials:
 
 
 def kept_serials(before: Config, after: Config, *, is_written: bool = False) -> tuple[list[KeptSerial], list[Key]]:
-    """The KeptSerials to write and to delete with a change of zones, so that no serial decreases or is used again.
+    """The KeptSerials to write and to delete along with a change of zones, so that no serial decreases or is reused.
 
     `after` has the changed documents, but still the revision before the change. If `is_written` is true, the store
     already has the change, and `after` has the revisions that the store assigned.
@@ -134,7 +134,7 @@ def kept_serials(before: Config, after: Config, *, is_written: bool = False) -> 
                 if kept_serial:
                     deleted.append((KeptSerial.kind, name))
                 continue
-        # If the highest serial may be used again, keep the one before it, so that the zone continues with the highest.
+        # If the highest serial may be reused, store that serial minus 1. The zone's next serial is then the highest.
         step_back = 1 if used_serials.is_reusable else 0
         serial = (used_serials.highest - step_back) % SERIALS
         if answered_zone and not _is_only_a_copy(answered_zone):
@@ -172,8 +172,10 @@ def _has_only_revisions(zone: Zone | None) -> bool:
 
 
 def corrections(before: Config, after: Config) -> tuple[Sequence[Document], Sequence[Key]]:
-    """The documents to write and the keys to delete if serials have decreased between two stored configs, or may have
-    been used for other records. Call this function again after the result is written."""
+    """Corrects serials that have decreased between two stored configs, or may have been used for other records.
+
+    Returns the documents to write and the keys to delete. Call this function again after the result is written.
+    """
     if skip := _raised_skip(before, after):
         return [skip], ()
     return kept_serials(before, after, is_written=True)
@@ -253,8 +255,8 @@ def have_same_zones(before: Config, after: Config) -> bool:
 
 
 def noted_deletions(after: Config, deleted: Iterable[Key]) -> list[ZoneDeletion]:
-    """What to write together with these deletions, so that the serials of copied zones increase. `after` has the
-    documents without those that are deleted."""
+    """What to write together with these deletions, so that the serials of copied zones increase. `after` is the config
+    after the deletions."""
     deleted_names = []
     for kind, key in deleted:
         if kind in _KINDS_IN_ZONES:

@@ -18,7 +18,8 @@ MAX_CACHE_SECONDS = 604_800
 """Resolvers keep no answer for longer than a week, whatever its TTL."""
 
 KEY_RETENTION_SECONDS = 7 * 86_400.0
-"""How long keys are kept after signing ends. If it starts again meanwhile, the parent's DS record still matches."""
+"""How long keys are kept after signing ends. If signing starts again during that time, the parent's DS record still
+matches."""
 
 
 MAX_MOVE_DAYS = 14

@@ -151,7 +151,7 @@ def cname_loops(contents: Contents, is_steered: Callable[[str], bool]) -> FieldP
 
 
 def missing_glue(contents: Contents, is_hosted: Callable[[str], bool]) -> FieldProblems:
-    """Name servers that lie below their delegation and have no address in this zone: resolvers cannot find them.
+    """Warns about name servers below their own delegation that have no glue in this zone: resolvers cannot find them.
 
     `is_hosted` returns whether the nodes answer for the delegated zone themselves, so that they need no glue.
     """

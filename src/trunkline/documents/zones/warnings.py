@@ -105,7 +105,8 @@ def _is_steered(config: Config, name: str) -> bool:
 
 
 def covering_dname(name: dns.name.Name, dnames: frozenset[dns.name.Name]) -> str | None:
-    """The owner of the DNAME record that answers for `name`: its topmost ancestor in `dnames`. None if it has none."""
+    """The owner of the DNAME record that answers for `name`, which is the topmost ancestor of `name` in `dnames`. None
+    if no ancestor is in `dnames`."""
     parents = (dns.name.Name(name.labels[depth:]) for depth in range(len(name.labels) - 1, 0, -1))
     return next((to_text(parent) for parent in parents if parent in dnames), None)
 

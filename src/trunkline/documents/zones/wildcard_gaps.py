@@ -1,6 +1,6 @@
 """Finds names that a wildcard access domain does not answer, because they exist (RFC 4592 section 2.2).
 
-A name exists if it has records of any type, or if a name below it has. For example, while there is a record for
+A name exists if it has records of any type, or if a name below it does. For example, if there is a record for
 _acme-challenge.shop.example.com, *.example.com does not answer shop.example.com.
 """
 

@@ -93,8 +93,7 @@ class Zone(Document):
     )
     dynamic_records: tuple[RecordSet, ...] = Field(
         (),
-        description="record sets from these updates; a stored zone keeps its own, whatever an apply gives in this "
-        "field",
+        description="record sets from dynamic updates; a stored zone keeps its own, and an apply does not change them",
     )
 
     @field_validator("primaries", "secondaries", mode="before")

@@ -47,8 +47,10 @@ def read_zone_file(
     """Parses a zone file; raises DocumentError with file and line.
 
     Without `include`, $INCLUDE is refused. Most problems, such as records next to a CNAME, are found later, when the
-    zone document is checked. That check only warns about name servers without an address, so they are refused here.
-    If `is_whole` is false they are accepted, because their addresses may be among the zone's other records.
+    zone document is checked.
+
+    If `is_whole` is true, name servers without an address are refused here, because the later check only warns about
+    them. Otherwise they are accepted, because their addresses may be among the zone's other records.
     """
     try:
         name = normalize_hosted_name(origin)
@@ -97,7 +99,7 @@ def export_warning_in(text: str) -> Reason | None:
 
 
 def keep_fields(zone: Zone, present: Zone) -> Zone:
-    """The stored document with the records of `zone`, which is from a zone file and has no other fields.
+    """The stored zone `present` with the records of `zone`. `zone` comes from a zone file, so it has only records.
 
     If only notation and order of the record sets differ, the result is the stored document, so nothing changes.
     """
