@@ -3,13 +3,13 @@
 A provider's reader uses these modules:
 
 export          the files of an export
-settings        reads their settings, and remembers which were read
+settings        reads the settings in these files, and remembers which were read
 answers         servers, checks and groups: what a name answers
-places          lines for the provider's places, in the provider's order
-by_line         records that belong to a line, which several providers have
-conversion      collects all that, and the `listing` of what differs
+places          maps the provider's locations to lines, and keeps the provider's order of precedence
+by_line         reads records that belong to a line; several providers have such records
+conversion      collects what the reader finds, and the `listing` of what differs
 
-These make the configuration from it:
+These modules turn the conversion into a configuration:
 
 zones           decides what becomes a record, and writes the zones
 access_domains  writes access domains with their pools, addresses and monitors; `naming` names them

@@ -22,7 +22,7 @@ SERVERS_IN_POOL_NAME = 2
 class AccessDomainWriter:
     """Collects the objects in `sections`. Equal objects are written once.
 
-    `default_check` is for all servers that the provider does not check.
+    Every server that the provider does not check gets the `default_check`.
     """
 
     def __init__(self, zones: Iterable[str], listing: Listing, default_check: Check | None) -> None:
@@ -86,7 +86,10 @@ class AccessDomainWriter:
             return list(self._pools_with_copies(pools))
 
     def _pools_with_copies(self, pools: Sequence[tuple[str, Group]]) -> Iterator[tuple[str, list[str]]]:
-        """The first pools of all lines, then the second ones, and so on. A pool is copied for each further position."""
+        """Yields the first pool of every line, then the second pool of every line, and so on.
+
+        A pool that was already yielded at an earlier position is replaced with a copy.
+        """
         chains: dict[str, dict[str, None]] = defaultdict(dict)
         for pool, group in pools:
             for line in group.lines:
@@ -127,7 +130,7 @@ class AccessDomainWriter:
         return self._add("pools", group.name or _label_of_pool(group), body)
 
     def _distinct_servers(self, name: str, group: Group) -> list[Server]:
-        """The servers of a group with each endpoint once, because a pool cannot have it twice."""
+        """The servers of a group, merged by endpoint, because a pool cannot have the same endpoint twice."""
         by_endpoint: dict[str, list[Server]] = defaultdict(list)
         for server in group.servers:
             by_endpoint[server.endpoint].append(server)
@@ -151,9 +154,13 @@ class AccessDomainWriter:
         return self._add("addresses", server.name or server.endpoint, body)
 
     def _monitor_references(self, server: Server, checks: Sequence[Check]) -> Iterator[Body | str]:
-        """The monitors of an address. It can have each only once for a port, so further endpoints get a copy.
+        """The references from an address to its monitors.
 
-        A flattened host keeps a check of its own name: without an endpoint, each of its IP addresses would be checked.
+        An address can use a monitor only once for each port. So a further check with the same monitor and port, but
+        with another endpoint, gets a copy of the monitor.
+
+        For a flattened host, the endpoint of a check is written even if it is the host's own name. Without the
+        endpoint, each IP address of the host would be checked.
         """
         tasks: set[tuple[str, int | None]] = set()
         for check in dict.fromkeys(checks):
@@ -191,7 +198,7 @@ class AccessDomainWriter:
 
 
 def _merged(servers: Sequence[Server]) -> Server:
-    """One server for several with the same endpoint. It is up while any of them is."""
+    """Merges servers that have the same endpoint. The merged server is up while any of them is up."""
     first = servers[0]
     if len(servers) == 1:
         return first
@@ -204,7 +211,10 @@ def _merged(servers: Sequence[Server]) -> Server:
 
 
 def _label_of_pool(group: Group) -> str:
-    """The first endpoints. Flattened host names can be in an IPv4 and an IPv6 pool, so the type is added to them."""
+    """A label for a pool, made from its first endpoints.
+
+    The same flattened host names can be in an IPv4 pool and in an IPv6 pool, so the label of such a pool has the type.
+    """
     endpoints = list(dict.fromkeys(server.endpoint for server in group.servers))
     label = ", ".join(endpoints[:SERVERS_IN_POOL_NAME])
     unnamed_count = len(endpoints) - SERVERS_IN_POOL_NAME
@@ -216,8 +226,8 @@ def _label_of_pool(group: Group) -> str:
 def _largest_share_error(weights: Sequence[int], scaled: Sequence[int]) -> float:
     """The largest change that rounding makes to a member's share.
 
-    Shares grow when members fail, so this also checks them without the heaviest member, without the two heaviest, and
-    so on.
+    Shares grow when members fail. So the shares are also compared without the heaviest member, without the two
+    heaviest members, and so on.
     """
     errors = []
     total = 0

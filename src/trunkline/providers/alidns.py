@@ -27,7 +27,7 @@ EXPORT = "aliyun alidns DescribeDomainRecords --DomainName example.com --PageSiz
 ALL_PAGES = "export all pages, each with the next --PageNumber, and give all files"
 
 RANKS_IN_CATEGORY = 10
-"""More than the depth of the tree of lines."""
+"""The ranks that each category of lines has. Must exceed the depth of the tree of lines, so that none overlap."""
 
 NO_EFFECT = dict.fromkeys(
     (
@@ -47,7 +47,7 @@ class _Page(NamedTuple):
 
 
 class _Switches(NamedTuple):
-    """Whether the weights of one name and type are in use. `is_open` is for all lines, if `by_line` is empty."""
+    """Whether the weights of one name and type are in use. If `by_line` is empty, `is_open` applies to all lines."""
 
     by_line: dict[str, bool]
     is_open: bool
@@ -72,7 +72,7 @@ class _Reader(RecordReader):
         """Each custom line is stored under its code and under its name."""
 
     def take(self, file: ExportFile, settings: Settings, named_zones: Sequence[str]) -> None:
-        """Keeps what a response about records, weights or custom lines has."""
+        """Keeps the contents of a response about records, weights or custom lines."""
         if "DomainRecords" in settings:
             entries = settings.child("DomainRecords").objects("Record")
             self._take_records(_Page(file, entries, settings.number("TotalCount", 0)), named_zones)
@@ -108,7 +108,11 @@ class _Reader(RecordReader):
         return replace(record, weight_switch=weight_switch)
 
     def find_lines(self, name: str, zone: str, line_name: str) -> tuple[str, ...]:
-        """The code for a record's line. `line_name` is the provider's code in a response, and its name in a table."""
+        """trunkline's code for the line of a record.
+
+        `line_name` is the provider's code for the line if the record is from a response, and the provider's name for
+        the line if the record is from a table.
+        """
         custom_lines = [
             line
             for line in self._custom_lines.get(line_name, ())
@@ -121,7 +125,7 @@ class _Reader(RecordReader):
         return (code,) if code else ()
 
     def rank(self, line: str) -> int:
-        """Alibaba Cloud has trunkline's order: by category, and then the narrower line."""
+        """Alibaba Cloud ranks lines as trunkline does: by category, and within a category the narrower line first."""
         return catalogue()[line].category * RANKS_IN_CATEGORY - len(ancestors(line))
 
     def uses_weights(self, records: Sequence[LineRecord]) -> bool:
@@ -169,7 +173,7 @@ class _Reader(RecordReader):
                 if not zone:
                     raise Unusable("it has no DomainName", "name the zone: --zone example.com")
                 by_zone[normalize_hosted_name(zone)].append(entry)
-        # Records that are listed already, or belong to another zone, are not missing.
+        # The total also counts unusable records and records of other zones. They must not be reported as missing.
         for zone, entries in by_zone.items():
             other_count = len(page.entries) - len(entries)
             self._records[zone].add(page.file, entries, page.total - other_count)
@@ -187,7 +191,7 @@ class _Reader(RecordReader):
                 self._custom_lines[key].append(CustomLine(name, networks_of(ranges), entry))
 
     def _read_switches(self, zones: set[str]) -> None:
-        """Reads the responses of DescribeDNSSLBSubDomains. An empty one does not say which zone it is about."""
+        """Reads the responses of DescribeDNSSLBSubDomains. An empty response does not name its zone."""
         lists: dict[str, Pages] = defaultdict(lambda: Pages("names with weights", ("SubDomain", "Type"), ALL_PAGES))
         for page in self._switch_pages:
             names = [str(entry.peek("SubDomain")).lower() for entry in page.entries]

@@ -27,7 +27,9 @@ MAX_TTL = 86_400
 
 @dataclass(frozen=True, slots=True)
 class Check:
-    """A health check of a server. `port` and `endpoint` are set if they differ from the monitor's and the server's.
+    """A health check of a server.
+
+    `port` is set if it differs from the monitor's port, and `endpoint` if it differs from the server's endpoint.
 
     The monitor's fields are kept as JSON, so that checks and everything that contains them can be hashed.
     """
@@ -69,7 +71,7 @@ class Server:
 class Group:
     """Servers that are returned together, or from which the policy selects. It becomes a pool.
 
-    Without a `name`, the pool is named after its servers. `judgement` says how many of them must be up.
+    Without a `name`, the pool is named after its servers. `judgement` says how many servers must be up.
     """
 
     servers: tuple[Server, ...]
@@ -87,12 +89,12 @@ class Group:
 
     @property
     def has_flattened(self) -> bool:
-        """Whether a server is a flattened host name."""
+        """Whether any server is a flattened host name."""
         return any(server.flattened_to for server in self.servers)
 
     @property
     def has_checks(self) -> bool:
-        """Whether a server is checked."""
+        """Whether any server is checked."""
         return any(server.checks for server in self.servers)
 
     def flattened(self, record_type: str) -> Group:
@@ -111,7 +113,8 @@ class Group:
 class Steering:
     """How the answer for one name and type is chosen among groups. It becomes an access domain.
 
-    Without a `policy`, groups on lines are chosen by source_nearest, and others are returned together.
+    Without a `policy`, source_nearest is used if any group is only for some lines. Otherwise all groups are returned
+    together.
     """
 
     groups: Sequence[Group]
@@ -122,7 +125,7 @@ class Steering:
 
     @property
     def is_by_line(self) -> bool:
-        """Whether a group is only for the clients on some lines."""
+        """Whether any group is only for the clients on some lines."""
         return any(group.lines != (DEFAULT,) for group in self.groups)
 
     def flattened(self, record_type: str) -> Steering:

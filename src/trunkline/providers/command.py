@@ -70,7 +70,7 @@ def import_export(
 
 
 def export_files(paths: Iterable[Path]) -> list[ExportFile]:
-    """The contents of these files. One that cannot be read is a usage error."""
+    """The contents of these files. A file that cannot be read is a usage error."""
     try:
         return [ExportFile(name_of(path), read_limited(path)) for path in paths]
     except OSError as error:
@@ -116,7 +116,10 @@ def _zones(texts: Sequence[str] | None) -> list[str]:
 
 
 def _name_server(text: str) -> str:
-    """The normalized host name. An IP address or a list would make a valid NS record that leads nowhere."""
+    """The normalized host name for --nameserver.
+
+    An IP address or a list of names is refused, because it would make a valid NS record that leads nowhere.
+    """
     with suppress(ValueError):
         host = normalize_endpoint(text)
         if endpoint_type(host) == "domain":

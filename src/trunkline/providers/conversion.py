@@ -70,13 +70,13 @@ class Steered(NamedTuple):
 class Conversion(Listing):
     """What was read so far. `zones` are the names of the zones, as far as the export or the operator names them.
 
-    `default_check` is for the servers of access domains that the provider does not check.
+    If the provider does not check a server of an access domain, that server gets the `default_check`.
     """
 
     zones: set[str] = field(default_factory=set)
     default_check: Check | None = None
     has_whole_zones: bool = True
-    """False for an export without the zones' ordinary records. All its names become access domains then, so that they
+    """False for an export without the zones' ordinary records. All its names then become access domains, so that they
     can be added to a zone that the node already has."""
     seen: set[Seen] = field(default_factory=set)
     records: dict[tuple[str, str], RecordSet] = field(default_factory=dict)
@@ -90,7 +90,7 @@ class Conversion(Listing):
     _ledger: Ledger = field(default_factory=Ledger)
 
     def settings(self, data: object, label: str) -> Settings:
-        """An object of the export, from which its settings are read. Raises Unusable if it is no mapping."""
+        """Wraps an object of the export so that its settings can be read. Raises Unusable if it is not a mapping."""
         if not isinstance(data, Mapping):
             raise Unusable(f"{label} is a single value or a list, but must be a group of settings")
         return self._ledger.add(data, label)
@@ -119,7 +119,7 @@ class Conversion(Listing):
     def record(self, name: str, type: str, ttl: int | None, data: Iterable[str]) -> None:
         """Adds records in the notation of zone files. The SOA record is left out: a zone gets its own.
 
-        At providers, names in the data are absolute with or without the final dot.
+        Names in the data are taken as absolute even without the final dot, as the providers take them.
         """
         self.saw(name, type)
         if type == "SOA":
@@ -134,7 +134,7 @@ class Conversion(Listing):
         self.records[name, type] = RecordSet(min(ttls, default=None), earlier.data | values)
 
     def steer(self, name: str, type: str, ttl: int | None, steering: Steering) -> None:
-        """Adds a name whose answers may depend on the client or on health. If they do not, it becomes a record.
+        """Adds a name whose answers may depend on the client or on health. With a fixed answer, it becomes a record.
 
         The type ALIAS stands for A and AAAA with flattened host names. Raises ValueError for an invalid endpoint.
         """
@@ -213,7 +213,7 @@ class Conversion(Listing):
 
     @contextmanager
     def _block(self, subject: str, part: str, *, is_name: bool) -> Iterator[None]:
-        """Lists the subject if the block fails, and records which objects it has read."""
+        """Lists the subject if the block fails, and records which objects the block has read."""
         outer_touched = self._ledger.touched
         self._ledger.touched = set()
         try:

@@ -30,7 +30,7 @@ ORDER_OF_LINES = (
 """The kinds of built-in lines, in the order of DNSPod's manual (线路优先级规则)."""
 
 SYSTEM_GROUPS = dict.fromkeys(("港澳台", "港澳台地区", "Hong Kong/Macao/Taiwan (China)"), ("香港", "澳门", "台湾"))
-"""The groups of lines that every zone has, and that are not one line in trunkline."""
+"""The groups of lines that every zone at DNSPod has, and that correspond to several lines in trunkline."""
 
 NO_EFFECT = dict.fromkeys(
     (
@@ -67,7 +67,7 @@ class _Reader(RecordReader):
         self._zones: dict[str, _Zone] = {}
 
     def take(self, file: ExportFile, zone_name: str, response: Json) -> None:
-        """Keeps what a response has."""
+        """Keeps the records, groups of lines or custom lines in a response."""
         zone = self._zones.setdefault(zone_name, _Zone())
         settings = self.conversion.settings(response, file.name)
         if "RecordList" in response:
@@ -99,7 +99,10 @@ class _Reader(RecordReader):
         note_unused(custom_lines, self.conversion)
 
     def read_record(self, name: str, entry: ZoneEntry) -> LineRecord | None:
-        """The record. D-Monitor may have switched it off, or replaced its value, so its check is listed in any case."""
+        """Reads a record, and lists its D-Monitor check, if it has one.
+
+        The check is listed even for a disabled record: D-Monitor may have disabled the record or replaced its value.
+        """
         if status := entry.settings.text("MonitorStatus", ""):
             difference = f"is checked by D-Monitor (now {status}), whose checks and spare servers are not in the export"
             self.conversion.differs(name, difference, "make it an access domain with a monitor, or it never fails over")
@@ -126,11 +129,11 @@ class _Reader(RecordReader):
         return tuple(sorted(codes))
 
     def rank(self, line: str) -> int:
-        """The line's place in DNSPod's order. Unlike in trunkline, a province or area comes before a whole carrier."""
+        """The line's rank in DNSPod's order. Unlike in trunkline, a province or area comes before a whole carrier."""
         return ORDER_OF_LINES.index(_kind_of_line(line))
 
     def uses_weights(self, records: Sequence[LineRecord]) -> bool:
-        """Weights are in use as soon as one is above 0, even if all are equal."""
+        """Weights are in use if any weight is above 0, even if all weights are equal."""
         is_weighted = any(record.weight for record in records)
         record = records[0]
         if len(records) > 1 and record.weight is None and record.weight_switch is None:
@@ -153,7 +156,7 @@ class _Reader(RecordReader):
             name = entry.text("Name")
             entry.label = f"the group of lines {name}"
             members = entry.texts(lines_field)
-            # An area is given as a group of provinces, but has a rank of its own.
+            # DNSPod exports an area as a group of provinces. It stays a built-in line, because it has its own rank.
             is_built_in = entry.text("Type", "user") == "system" and built_in_line(name)
             if not is_built_in:
                 zone.groups[name] = (members, entry)

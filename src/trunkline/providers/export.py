@@ -23,7 +23,7 @@ _SEPARATOR = re.compile(r"[ \r\n\t,]*")
 
 @dataclass(frozen=True)
 class ExportFile:
-    """A file of an export. `name` is for messages, and some formats have the name of the zone in it."""
+    """A file of an export. `name` is used in messages. In some formats it also tells which zone the file is for."""
 
     name: str
     data: bytes

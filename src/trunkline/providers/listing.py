@@ -17,7 +17,8 @@ class Caveat(NamedTuple):
 class Listing:
     """Texts by their subject, which is a DNS name, or else the label of an object. Each text is kept once.
 
-    `differences` say that clients get other answers than at the provider, or may do so. `notes` do not.
+    `differences` say that clients get other answers than at the provider, or may get them. `notes` are about things
+    that do not change answers.
     """
 
     differences: dict[str, list[str]] = field(default_factory=dict)

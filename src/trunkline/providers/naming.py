@@ -1,7 +1,7 @@
 """Names for the objects that an import generates.
 
-A name is a label that people can read, and a hash of the object and of the zones that are imported. So a later import
-never changes an object of an earlier one, and importing the same export again gives the same names.
+A name has two parts: a readable label, and a hash of the object and of the imported zones. So a later import never
+changes an object of an earlier import, and importing the same export again gives the same names.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ def generated_name(label: str, content: object) -> str:
 def line_code(label: str, networks: Sequence[str]) -> str:
     """The code for a custom line.
 
-    It depends neither on the zones nor on the names that use it: lines are shared by the whole node.
+    The code depends neither on the zones nor on the names that use the line: lines are shared by the whole node.
     """
     words = re.findall("[a-z0-9]+", label.lower())
     if not words or words[0][0].isdigit():  # a code begins with a letter

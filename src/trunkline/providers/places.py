@@ -1,8 +1,8 @@
-"""Lines for a provider's places, such that every client gets what the provider gives it.
+"""Maps a provider's locations to lines, so that every client gets the same answer as at the provider.
 
 trunkline ranks a client's lines in a fixed order: a carrier comes before a province, and a country before its
-continent. A provider may rank them otherwise. Its order is kept by using further lines: if a province comes before a
-carrier, the carrier's line in that province gets the answer of the province.
+continent. A provider may rank them differently. The provider's order is kept by using further lines. For example, if
+the provider ranks a province before a carrier, the carrier's line in that province gets the answer of the province.
 """
 
 from __future__ import annotations
@@ -79,7 +79,7 @@ def assign_lines(used_lines: Iterable[str], choose: Callable[[frozenset[str]], T
 
 @lru_cache(1024)
 def _distinct_clients(used: frozenset[str]) -> list[Client]:
-    """The typical clients of the lines that may need a choice of their own, the lowest in trunkline's order first."""
+    """The typical client of each line that may need a choice of its own. Lines of low precedence come first."""
     clients = _typical_clients()
     distinct = []
     for code, client in clients.items():
@@ -91,7 +91,7 @@ def _distinct_clients(used: frozenset[str]) -> list[Client]:
 
 @cache
 def _typical_clients() -> dict[str, Client]:
-    """For each line, the client for which it is the best one. The lowest lines in trunkline's order come first."""
+    """For each line, a client whose best line it is. The lines with the lowest precedence in trunkline come first."""
     clients = {}
     for line in sorted(catalogue().values(), key=lambda line: -line.category):
         if line.category is not Category.ISP:
@@ -105,7 +105,10 @@ def _typical_clients() -> dict[str, Client]:
 
 
 def _clients_without_own_line(used: frozenset[str]) -> Iterator[tuple[str, Client]]:
-    """Clients of a network that has no lines for regions, such as a small carrier, in each region that is used."""
+    """Yields a title and a client for each combination of a used network and a used region that has no line.
+
+    This concerns networks that have no regional lines, such as small carriers.
+    """
     lines = [catalogue()[code] for code in sorted(used) if code in catalogue()]
     regions = [line.code for line in lines if line.category is Category.REGION]
     for network in lines:

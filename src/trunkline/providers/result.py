@@ -1,4 +1,4 @@
-"""Makes a configuration that a node accepts from a conversion, and sums it up.
+"""Turns a conversion into a configuration that a node accepts, and summarizes the result.
 
 What a node would refuse is left out and listed, so that one name never stops the others.
 """
@@ -38,7 +38,7 @@ KINDS = {
 """The kind of the objects in each section. Objects refer only to those in earlier sections."""
 
 MAX_REPEATS = 5
-"""A text that concerns more subjects than this is printed once, with all of them."""
+"""A text that concerns more subjects than this is printed once, followed by all its subjects."""
 
 MESSAGE_WIDTH = 120
 
@@ -101,7 +101,10 @@ def result_of(conversion: Conversion, nameservers: Sequence[str] = ()) -> Result
 
 
 def _validate(sections: Sections) -> tuple[Config, list[Problem]]:
-    """The configuration, or the problems for which a node would refuse it. The place of each is an object's title."""
+    """The configuration, and the problems for which a node would refuse it.
+
+    The `place` of each problem is the title of an object; see `_title`.
+    """
     try:
         documents = documents_of(read_data(sections, _SOURCE))
     except DocumentError as error:
@@ -128,7 +131,7 @@ def _title(section: str, body: Body) -> str:
 def _leave_out(problems: Sequence[Problem], sections: Sections, conversion: Conversion) -> None:
     """Removes what the problems are about. Raises DocumentError if that is impossible, as for a whole zone.
 
-    Records go first, because a problem of an access domain may only be a consequence of them.
+    Invalid records are removed first, because a problem of an access domain may be only a consequence of them.
     """
     by_title: dict[str, list[Problem]] = defaultdict(list)
     for problem in problems:
@@ -162,9 +165,12 @@ def _leave_out_records(zone: Body, problems: Sequence[Problem], conversion: Conv
             invalid = dict.fromkeys(data)
         record_set["data"] = [value for value in data if value not in invalid]
         label = record_set["name"]
-        name = zone["name"] if label == "@" else f"{label}.{zone['name']}"
-        if label.endswith("."):
+        if label == "@":
+            name = zone["name"]
+        elif label.endswith("."):
             name = label.removesuffix(".")
+        else:
+            name = f"{label}.{zone['name']}"
         difference = f"left out: {record_set['type']} {', '.join(invalid)}, because {problem.message}"
         conversion.differs(name, difference, BY_HAND)
     zone["records"] = [record_set for record_set in zone["records"] if record_set["data"]]
@@ -174,7 +180,7 @@ def _leave_out_records(zone: Body, problems: Sequence[Problem], conversion: Conv
 
 
 def _unreadable(record_set: Body) -> Iterator[str]:
-    """The values of a record set that cannot be parsed. The problem of a set names only the first."""
+    """All values of a record set that cannot be parsed. Validation reports only the first such value of a set."""
     type = type_from_text(record_set["type"])
     for value in record_set["data"]:
         try:
@@ -202,7 +208,10 @@ def _leave_out_objects(problems: Mapping[str, Sequence[Problem]], sections: Sect
 
 
 def _cause(title: str, body: Body, problems: Mapping[str, Sequence[Problem]], causes: Mapping[str, str]) -> str:
-    """Why an object must be left out: a problem of its own, or the cause of one that it refers to. May be empty."""
+    """Why an object must be left out; empty if it can stay.
+
+    The cause is a problem of the object itself, or else the cause of a left-out object that it refers to.
+    """
     if own_problems := problems.get(title):
         problem = own_problems[0]
         is_access_domain = title.startswith("access_domain ")

@@ -19,7 +19,7 @@ T = TypeVar("T")
 ANY_VALUE: Final = None
 
 NoEffect = Mapping[str, Collection[object] | None]
-"""The settings that do not change answers: each with ANY_VALUE, or with the values for which that is true."""
+"""The settings that do not change answers. Each maps to the values that have no effect, or to ANY_VALUE."""
 
 _REQUIRED: Any = object()
 _WHOLE_NUMBER = re.compile(r"\s*-?[0-9]{1,18}\s*")
@@ -42,7 +42,7 @@ class Unusable(ValueError):
 class ExportObject:
     """One object of an export, such as a record or a pool. `users` are the DNS names whose answers depend on it.
 
-    It `is_interrupted` if an error has ended the reading of it. Its unread settings may then be known ones.
+    It `is_interrupted` if an error stopped its reader. An unread setting then need not be an unknown setting.
     """
 
     label: str
@@ -109,7 +109,7 @@ class Settings:
         self._ledger.touched.add(self._owner)
 
     def skip(self, *keys: str) -> None:
-        """Counts settings as read: they have no effect in this place, or have been listed in other words."""
+        """Counts settings as read. Use it if they have no effect in this object, or if another message covers them."""
         self.use()
         self._read.update(keys)
 
@@ -134,7 +134,7 @@ class Settings:
     @overload
     def text(self, key: str, default: T) -> str | T: ...
     def text(self, key: str, default: Any = _REQUIRED) -> Any:
-        """A text. A whole number is converted to one."""
+        """A text. A whole number is converted to text."""
         value = self.value(key, default)
         return self._as_text(key, value) if key in self else default
 

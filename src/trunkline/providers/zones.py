@@ -1,4 +1,4 @@
-"""Decides which names become records and which access domains, and writes the zones.
+"""Decides which names become records and which become access domains, and writes the zones.
 
 A name whose answers depend on the line, on weights or on health becomes an access domain. Everything else stays a
 record of its zone.
@@ -53,7 +53,7 @@ class Zones:
         return zones
 
     def require_zone(self, name: str) -> bool:
-        """Whether the name is in one of the zones. It is listed if it is not."""
+        """Whether the name is in one of the zones. A name outside all zones is listed as left out."""
         if zone_of(name, self.names):
             return True
         remedy = f"add its zone, such as --zone {_likely_zone(name)}"
@@ -61,7 +61,7 @@ class Zones:
         return False
 
     def bodies(self, nameservers: Sequence[str]) -> Iterator[Body]:
-        """The zones as in a configuration file. `nameservers` replace the NS records of each."""
+        """The zones as in a configuration file. `nameservers` replace the NS records of each zone."""
         by_zone: dict[str, list[Body]] = defaultdict(list)
         for (name, type), (ttl, data) in self.records.items():
             zone = zone_of(name, self.names)
@@ -171,7 +171,11 @@ class Zones:
 
 
 def _name_in_zone(name: str, zone: str) -> str:
-    """The relative name. One that ends with the zone's name stays absolute, or it would look like a forgotten dot."""
+    """The name relative to the zone.
+
+    If the relative name would itself end with the zone's name, the absolute name is returned. Otherwise it would look
+    like an absolute name whose final dot was forgotten.
+    """
     relative = name.removesuffix(zone).removesuffix(".")
     if f".{relative}".endswith(f".{zone}"):
         return f"{name}."
@@ -198,7 +202,7 @@ def _guess_zones(conversion: Conversion) -> set[str]:
 
 
 def _likely_zone(name: str) -> str:
-    """The parent of a name, unless that belongs to a registry."""
+    """The parent of a name; or the name itself, if its parent belongs to a registry, as com and com.cn do."""
     _, _, parent = name.partition(".")
     labels = parent.split(".")
     is_top_level = len(labels) == 1

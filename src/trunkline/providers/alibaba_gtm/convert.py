@@ -31,7 +31,10 @@ JUDGEMENTS = tuple(judgement.value for judgement in Judgement)
 
 
 class _Member(NamedTuple):
-    """A pool in an access domain, or an address in a pool. It `is_active` if a non-preemptive sequence answers it."""
+    """A pool in an access domain, or an address in a pool.
+
+    `is_active` is True for the member that a non-preemptive sequence currently returns.
+    """
 
     target: GtmObject
     serial: int
@@ -41,7 +44,7 @@ class _Member(NamedTuple):
 
 
 def convert_gtm(responses: Responses, conversion: Conversion) -> None:
-    """Adds all access domains. The records must have been added, because an access domain replaces some of them."""
+    """Adds all access domains. Add the records first, because an access domain replaces some records."""
     responses.finish()
     templates: dict[str, Template] = {}
     for id, template in responses.objects[TEMPLATE].items():
@@ -64,7 +67,7 @@ def convert_gtm(responses: Responses, conversion: Conversion) -> None:
 
 
 def _read_name(instance: GtmObject, conversion: Conversion) -> str:
-    """The name of an access domain. Its zone is added."""
+    """Returns the name of an access domain, and adds its zone to the conversion."""
     zone = normalize_hosted_name(instance.text("ScheduleZoneName"))
     host = instance.text("ScheduleHostname", "@")
     name = instance.text("ScheduleDomainName", f"{host}.{zone}").removeprefix("@.")
@@ -75,7 +78,7 @@ def _read_name(instance: GtmObject, conversion: Conversion) -> str:
 def _read_unused(
     responses: Responses, templates: dict[str, Template], conversion: Conversion, used: set[GtmObject]
 ) -> None:
-    """Reads the objects that no access domain uses, so that only their unknown settings are listed."""
+    """Reads the objects that no access domain uses. Otherwise all their settings would be listed as unknown."""
     unused = [
         gtm_object
         for kind in (POOL, ADDRESS, TEMPLATE)
@@ -84,7 +87,8 @@ def _read_unused(
     ]
     for gtm_object in unused:
         label = f"the {gtm_object.kind.noun} {gtm_object.name}"
-        builder = _Builder(label, responses, templates, Conversion(), set())  # what it lists concerns no client
+        # The builder gets a throwaway Conversion, because differences in an unused object affect no client.
+        builder = _Builder(label, responses, templates, Conversion(), set())
         with conversion.reading_object(label):
             if gtm_object.kind is POOL:
                 builder.add_pool(gtm_object, "")
@@ -248,9 +252,10 @@ class _Builder:
             self._conversion.differs(self._name, difference, "rename it, and change the CNAMEs that lead to it")
 
     def _claim_name(self, type: str, *, is_enabled: bool) -> bool:
-        """Removes the records that an enabled access domain hides, if trunkline cannot keep them beside it.
+        """Settles a conflict between the access domain and records that trunkline cannot keep at the same name.
 
-        Returns False if the access domain must be left out, because it is disabled and such records answer.
+        An enabled access domain hides such records, so the records are removed. If the access domain is disabled, the
+        records answer, and the result is False: the caller must leave the access domain out.
         """
         key = (self._name, type)
         has_cname = (self._name, "CNAME") in self._conversion.records
@@ -288,7 +293,7 @@ def _is_enabled(gtm_object: GtmObject) -> bool:
 
 
 def _common_fields(gtm_object: GtmObject) -> Body:
-    """The fields that pools and addresses have, unless they have their default."""
+    """The fields that pools and addresses have in common. A field with its default value is left out."""
     body: Body = {} if _is_enabled(gtm_object) else {"enabled": False}
     judgement = gtm_object.choice("HealthJudgement", JUDGEMENTS)
     if judgement != Judgement.ANY_OK:

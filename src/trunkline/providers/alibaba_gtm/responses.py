@@ -54,7 +54,10 @@ MEMBER_KIND = {INSTANCE: POOL, POOL: ADDRESS}
 
 @dataclass(eq=False, slots=True)
 class GtmObject:
-    """One object with its `copies` in all responses. It `is_exported` if one of them is not within another object."""
+    """One object with its `copies` in all responses.
+
+    `is_exported` is True if at least one copy stands by itself, and is not nested in another object.
+    """
 
     kind: Kind
     id: str
@@ -77,7 +80,7 @@ class GtmObject:
         return next((value for value in values if value is not None), None)
 
     def choice(self, key: str, options: tuple[str, ...]) -> str:
-        """One of the options. The first is the default."""
+        """The value of a setting that must be one of the `options`. The first option is the default."""
         for copy in self.copies:
             copy.choice(key, (*options, ""), "")
         return self.text(key, options[0])
@@ -107,7 +110,7 @@ class Responses:
         return list(self.objects[INSTANCE].values())
 
     def take(self, file: ExportFile, response: Settings) -> bool:
-        """Keeps the objects of a response, which is one object or a list; False if it is not about GTM 3.0."""
+        """Keeps the object, or the list of objects, in a response. Returns False if it is no response of GTM 3.0."""
         object_kind = next((kind for kind in KINDS if kind.id_field in response), None)
         list_kind = next((kind for kind in KINDS if kind.list_key in response), None)
         if object_kind:
@@ -125,7 +128,7 @@ class Responses:
         return True
 
     def finish(self) -> None:
-        """Refuses lists with missing pages, and gives each object a name that no other of its kind has."""
+        """Refuses lists with missing pages, and makes the names of the objects unique within each kind."""
         for file, kind, total in self._totals:
             remedy = f"export all pages of {kind.command}, each with the next --PageNumber, and give all files"
             require_all(file, kind.list_key, self._exported_count(kind), total, remedy)
@@ -136,7 +139,7 @@ class Responses:
                     gtm_object.name = usable_name(f"{gtm_object.name[:60]} ({gtm_object.id})")
 
     def require_list(self, kind: Kind, loss: str) -> None:
-        """Refuses an export without any response about a kind of object. `loss` says what only that response has."""
+        """Refuses an export that has no response about a kind of object. `loss` says what the export then lacks."""
         if self._last_file and not self._exported_count(kind):
             remedy = f"add the output of aliyun alidns {kind.command} --PageNumber 1 --PageSize 100"
             raise refused(self._last_file, f"the export lacks {loss}", remedy)

@@ -1,4 +1,4 @@
-"""Reads the tables that the providers' consoles export, in Chinese or English, as records like those of their APIs."""
+"""Reads the Chinese or English tables that the providers' consoles export. Each row becomes a record as in the API."""
 
 from __future__ import annotations
 
@@ -36,11 +36,14 @@ LINE_HEADINGS = {
     "alidns": ("解析线路", "解析请求来源", "ISP Line", "Resolution Line", "DNS Request Source", "Query Source"),
     "dnspod": ("线路类型", "Split Zone"),
 }
-"""The headings of the column for lines that show whose table it is. The providers rank lines differently."""
+"""By provider, the headings that only this provider uses for the column Line.
+
+They show which provider a table is from. That matters because the providers rank lines differently.
+"""
 
 REQUIRED_FIELDS = frozenset({"Host", "Type", "Value"})
 TEXT_FIELDS = ("Host", "Value")
-"""The fields in which a dash is not the sign for an empty cell."""
+"""The fields in which a dash is content. In all other fields, a dash marks an empty cell."""
 
 WEIGHT_SWITCHES = {"权重": "true", "weight": "true", "轮询": "false", "roundrobin": "false"}
 SECONDS_IN = {"秒": 1, "second": 1, "分钟": 60, "minute": 60, "小时": 3600, "hour": 3600, "天": 86_400, "day": 86_400}
@@ -57,7 +60,7 @@ _ZONE = re.compile(r"(?:[^\W_]+(?:-+[^\W_]+)*\.)+(?:[^\W\d_]{2,}|xn--[a-z0-9-]+)
 
 
 class _Row(NamedTuple):
-    """What messages call a row, the fields of all columns, and the cells that are not empty."""
+    """A row of a table. `label` names it in messages, `fields` has every column, and `cells` omits empty cells."""
 
     label: str
     fields: Sequence[str]
@@ -65,7 +68,7 @@ class _Row(NamedTuple):
 
 
 def table_entries(file: ExportFile, reader: RecordReader, named_zones: Sequence[str]) -> list[ZoneEntry]:
-    """The records in all sheets of a file. `named_zones` are those of --zone."""
+    """The records in all sheets of a file. `named_zones` are the zones from the option --zone."""
     sheets = [sheet for sheet in read_sheets(file) if sheet.rows]
     tables = [sheet for sheet in sheets if any(map(_headings, sheet.rows.values()))]
     if not tables:
@@ -110,7 +113,7 @@ def _begins_with_zone(file_name: str, zone: str) -> bool:
 
 
 def _zone_in_title(title: str, named_zones: Sequence[str]) -> str:
-    """The zone that the title of a sheet names; empty if it is no domain name."""
+    """The zone that the title of a sheet names; empty if the title is not a domain name."""
     if len(title) < MAX_TITLE_LENGTH:
         return title if _ZONE.fullmatch(title) else ""
     return next((zone for zone in named_zones if zone.startswith(title.lower())), "")
@@ -146,7 +149,11 @@ def _refuse_other_provider(file: ExportFile, headings: Sequence[str], source: st
 
 
 def _fields(headings: Sequence[str]) -> list[str]:
-    """The field of each column. An unknown or repeated heading gets a name that no reader asks for, so it is listed."""
+    """The field name for each column.
+
+    A column with an unknown or repeated heading gets a name that no reader asks for. Its cells therefore stay unread,
+    and are listed as not converted.
+    """
     fields: list[str] = []
     for number, heading in enumerate(headings, start=1):
         field = _FIELDS.get(_key(heading))

@@ -24,7 +24,7 @@ class CustomLine(NamedTuple):
 
 
 def note_unused(custom_lines: Iterable[CustomLine], conversion: Conversion) -> None:
-    """Notes the lines that no record is on. The result has only those that an access domain uses."""
+    """Notes the lines that no record is on. The configuration gets only lines that an access domain uses."""
     used_codes = {seen.line for seen in conversion.seen}
     for line in custom_lines:
         if conversion.line(line.name, line.networks) not in used_codes:

@@ -1,7 +1,7 @@
 """Finds trunkline's line for the name that Alibaba Cloud or DNSPod gives it, in Chinese or English.
 
-A name gets only a line with the same clients. China Tietong (铁通) belongs to China Mobile, but has no line here:
-`mobile` would send all users of China Mobile to the servers for Tietong.
+A provider's line is mapped only to a line with the same clients. For example, China Tietong (铁通) belongs to China
+Mobile, but is not mapped to `mobile`: that would send all users of China Mobile to the servers for Tietong.
 """
 
 from __future__ import annotations
@@ -52,7 +52,10 @@ _CITY_OF_CLOUD = re.compile(r"(阿里云|Alibaba Cloud)_.*[(\uff08](.+)[)\uff09]
 
 
 def built_in_line(name: str) -> str | None:
-    """The code for a line's code or name, such as 广东电信 or 中国电信_广东; None if trunkline has no such line."""
+    """trunkline's code for a line; None if trunkline has no such line.
+
+    `name` is the provider's code or name for the line, such as 广东电信 or 中国电信_广东.
+    """
     if name in catalogue():
         return name
     if cloud_region := _CITY_OF_CLOUD.fullmatch(name):

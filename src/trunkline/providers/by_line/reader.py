@@ -24,7 +24,7 @@ DISABLED = ("disable", "disabled", "pause", "paused", "suspended", "暂停", "�
 
 
 class ZoneEntry(NamedTuple):
-    """A record in the export, and its zone. It `may_lack_weight` in a table that does not show all weights."""
+    """A record in the export, and its zone. `may_lack_weight` is True if it is from a table that omits weights."""
 
     zone: str
     settings: Settings
@@ -38,7 +38,7 @@ class RecordReader(ABC):
     host_field: ClassVar[str]
     priority_field: ClassVar[str]
     line_command: ClassVar[str]
-    """What exports the lines that a customer has defined."""
+    """The provider's command that exports the lines that a customer has defined."""
 
     def __init__(self, conversion: Conversion) -> None:
         self.conversion = conversion
@@ -49,14 +49,14 @@ class RecordReader(ABC):
 
     @abstractmethod
     def rank(self, line: str) -> int:
-        """The place of a built-in line in the provider's order. Of a client's lines, the lowest rank counts."""
+        """The rank of a built-in line at the provider. If a client is on several lines, the lowest rank wins."""
 
     @abstractmethod
     def uses_weights(self, records: Sequence[LineRecord]) -> bool:
-        """Whether an answer has one of these records of one type and line, drawn by weight, instead of all."""
+        """Whether an answer has one record drawn by weight instead of all. The `records` share a type and a line."""
 
     def convert(self, entries: Sequence[ZoneEntry]) -> None:
-        """Adds the records. One that cannot be converted is listed, and does not stop the others of its name."""
+        """Adds the records. A record that cannot be converted is listed, and all others are still added."""
         self.conversion.zones.update(entry.zone for entry in entries)
         for name, entries_of_name in self._by_name(entries).items():
             records = []
@@ -67,7 +67,7 @@ class RecordReader(ABC):
             convert_name(name, records, self, self.conversion)
 
     def read_record(self, name: str, entry: ZoneEntry) -> LineRecord | None:
-        """The record; None if it is disabled or listed."""
+        """The record; None if it is left out because it is disabled, forwards to a URL or is on an unknown line."""
         settings = entry.settings
         type = settings.text("Type").strip().upper()
         value = settings.text("Value")
@@ -75,7 +75,7 @@ class RecordReader(ABC):
         ttl = settings.number("TTL", None)
         weight = settings.number("Weight", None)
         priority = settings.number(self.priority_field, None) if type in TYPES_WITH_PRIORITY else None
-        settings.skip(self.priority_field)  # other types have 0 there, or repeat what their value says
+        settings.skip(self.priority_field)  # for other types, this field is 0 or repeats a part of the value
         if not _is_enabled(settings):
             self.conversion.note(name, f"{type} {value} is switched off at the provider: left out")
             return None
@@ -107,7 +107,7 @@ class RecordReader(ABC):
         )
 
     def _by_name(self, entries: Iterable[ZoneEntry]) -> dict[str, list[ZoneEntry]]:
-        """The records by their names, in an order that does not depend on that of the pages."""
+        """The records by their names, sorted so that the order of the pages does not matter."""
         by_name: dict[str, list[ZoneEntry]] = defaultdict(list)
         for entry in entries:
             with self.conversion.reading_object(entry.settings.label):

@@ -34,7 +34,7 @@ def record_data(type: str, value: str, priority: int | None) -> str:
 def _strings(value: str) -> list[bytes]:
     """The strings of a TXT record, split where they are too long.
 
-    A value that consists of quoted strings is read as in a zone file. In any other, each character stands for itself.
+    A value that consists of quoted strings is read as in a zone file. Any other value is taken literally.
     """
     is_quoted = _ONLY_QUOTED.fullmatch(value)
     texts = [_unescaped(text) for text in _QUOTED.findall(value)] if is_quoted else [value.encode()]

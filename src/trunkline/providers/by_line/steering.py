@@ -37,10 +37,10 @@ class Rules(Protocol):
     """How a provider chooses among the records of a name."""
 
     def rank(self, line: str) -> int:
-        """The place of a built-in line in the provider's order. Of a client's lines, the lowest rank counts."""
+        """The rank of a built-in line at the provider. If a client is on several lines, the lowest rank wins."""
 
     def uses_weights(self, records: Sequence[LineRecord]) -> bool:
-        """Whether an answer has one of these records of one type and line, drawn by weight, instead of all."""
+        """Whether an answer has one record drawn by weight instead of all. The `records` share a type and a line."""
 
 
 def convert_name(name: str, records: Sequence[LineRecord], rules: Rules, conversion: Conversion) -> None:
@@ -58,7 +58,10 @@ def convert_name(name: str, records: Sequence[LineRecord], rules: Rules, convers
 
 
 def _add_unsteered(name: str, type: str, records: Sequence[LineRecord], conversion: Conversion) -> None:
-    """Adds the records on `default`, or else on the first line, for a type that trunkline cannot steer."""
+    """Adds the records of a type that trunkline cannot steer.
+
+    Only the records on the line `default` are kept. If there are none, the alphabetically first line is used instead.
+    """
     data_by_line: dict[str, set[str]] = defaultdict(set)
     for record in records:
         for line in record.lines:
@@ -81,7 +84,7 @@ def _add_unsteered(name: str, type: str, records: Sequence[LineRecord], conversi
 
 
 def _lowest_ttl(name: str, type: str, records: Sequence[LineRecord], conversion: Conversion) -> int | None:
-    """The one TTL for these records. It is listed if the provider has several."""
+    """The lowest TTL of these records. Lists a difference if their TTLs are not all equal."""
     ttls = sorted({record.ttl for record in records if record.ttl is not None})
     if len(ttls) > 1:
         difference = f"its {type} answers have TTLs from {ttls[0]} to {ttls[-1]} s: all get {ttls[0]} s"
@@ -133,7 +136,7 @@ class _SteeredName:
         self._conversion.steer(self._name, type, ttl, Steering(by_line(chains)))
 
     def _assigned_groups(self, type: str) -> dict[str, Group]:
-        """The group for each line, so that trunkline's order of lines gives clients what the provider's order does."""
+        """Assigns a group to each line, so that clients get the provider's answer even if lines rank differently."""
         relevant_types = STEERED_TYPES if self._groups["CNAME"] else (type, "ALIAS")
         lines = sorted({line for relevant_type in relevant_types for line in self._groups[relevant_type]})
         built_in_lines = [line for line in lines if line in catalogue()]
@@ -168,9 +171,9 @@ class _SteeredName:
         return {line: None} if hides_cnames else {}
 
     def _answer(self, type: str, lines: Sequence[str]) -> Group | None:
-        """What the provider answers a client with these lines, the most important first.
+        """The provider's answer to a client that is on these `lines`, which are in order of precedence.
 
-        A line with addresses of the other type hides the CNAMEs of later lines.
+        A line with addresses of the other type (AAAA in a query for A, or the reverse) hides the CNAMEs of later lines.
         """
         hides_cnames = False
         for line in lines:
@@ -187,7 +190,7 @@ class _SteeredName:
         return any(line in self._groups[type] for type in ADDRESS_TYPES)
 
     def _groups_by_line(self, records: Sequence[LineRecord]) -> dict[str, Group]:
-        """The servers of each line. Its own records come before those of a group of lines that it belongs to."""
+        """The servers of each line. A line's own records win over the records of a group of lines that includes it."""
         by_lines: dict[tuple[str, ...], list[LineRecord]] = defaultdict(list)
         for record in records:
             by_lines[record.lines].append(record)

@@ -51,7 +51,7 @@ class Tally:
 
 
 class Comparer:
-    """Makes one round. Raises NotFound if the node lacks the zone, or a client on one of the lines in `options`."""
+    """Runs one round. Raises NotFound if the node lacks the zone, or if no client is known for a line in `options`."""
 
     def __init__(self, client: Client, options: Options) -> None:
         self._options = options
@@ -66,7 +66,7 @@ class Comparer:
 
     def compare(self, progress: Progress = lambda step, done, total: None) -> Comparison:
         """Compares all names. Raises OtherServerFailed if the other server answers nothing, or stops answering."""
-        # Load balancers that get only single names delegated have no SOA record.
+        # A load balancer to which only single names are delegated has no SOA record, so an A query is the fallback.
         with_address = [Question(name.name, "A") for name in self._plan.names if "A" in name.types]
         soa = Question(self._options.zone, "SOA")
         line, client = next(iter(self._clients.items()))
@@ -125,7 +125,8 @@ class Comparer:
         """The other server's answers on all lines. They are drawn again if this node's answer has changed meanwhile."""
         clients = self._clients_for(name, question.type)
         as_good_as_empty = [NODATA, NXDOMAIN] if name.is_guessed else []
-        if question.type not in ADDRESS_TYPES:  # a CNAME that this node flattens answers all types at the other server
+        # Where this node flattens a CNAME, the other server may return that CNAME for queries of every type.
+        if question.type not in ADDRESS_TYPES:
             as_good_as_empty += flattened_hosts
 
         def ask(line: str) -> OtherAnswer:
@@ -185,7 +186,7 @@ class Comparer:
         tally.ttl_differences += [TtlDifference(*question, theirs, ours) for theirs, ours in sorted(ttls)]
 
     def _difference(self, question: Question, findings: Sequence[tuple[Expected, Finding]]) -> Difference:
-        """One difference for findings of the same thing on several lines."""
+        """Merges findings that have the same cause, but different lines, into one difference."""
         expected, first = findings[0]
         all_lines = {line for _, finding in findings for line in finding.lines}
         answers: Counter[Answer] = sum((finding.answers for _, finding in findings), Counter())

@@ -16,7 +16,10 @@ WEIGHTED_FACTOR = 4
 
 MAX_DRAWS = 1000
 MAX_DRAWS_ON_A_LINE = 100
-"""The most draws for suspicious shares: on all lines together, and on one line that is suspicious by itself."""
+"""The limits for further draws while shares are suspicious.
+
+MAX_DRAWS counts the draws on all lines together. MAX_DRAWS_ON_A_LINE applies to a line that is suspicious by itself.
+"""
 
 DRAWS_AFTER_A_DIFFERENCE = 3
 """The number of draws on a line with a wrong answer. They show whether its answers vary."""
@@ -25,7 +28,7 @@ Kind = Literal["records", "shares", "existence"]
 
 
 class Finding(NamedTuple):
-    """Lines on which the other server differs, with its answers. `cause` is equal for findings of the same thing."""
+    """Lines on which the other server differs, with its answers. Equal mismatches have an equal `cause`."""
 
     kind: Kind
     cause: tuple[Answer, ...]
@@ -51,7 +54,10 @@ class Draws:
         self._wrong_lines: set[str] = set()
 
     def draw(self, count: int) -> None:
-        """Queries each line, and all together at least `count` times. With a count of 1, nothing is repeated."""
+        """Queries every line once, and continues until there are at least `count` draws on all lines together.
+
+        With a count of 1, nothing is repeated.
+        """
         pending = self.lines
         while pending:
             for line in pending:
@@ -108,7 +114,7 @@ class Draws:
         return [line for line in lines if self._answers[line].total() < count]
 
     def _undecided_lines(self) -> list[str]:
-        """The lines that are answered, and not known to differ by their own answers."""
+        """The lines on which every query was answered, and whose own answers do not yet prove a difference."""
         excluded = self._wrong_lines | self.unanswered.keys()
         return [line for line in self.lines if line not in excluded and self._evidence([line]) < CERTAIN]
 

@@ -26,7 +26,7 @@ SOURCES = (*providers(), ZONE_FILE)
 
 @dataclass(frozen=True, slots=True)
 class Exported:
-    """What an export has in one zone. `clients` has an address for each of its custom lines."""
+    """What an export has in one zone. `clients` has a client's address for each custom line of the export."""
 
     seen: frozenset[Seen]
     clients: Mapping[str, str]
@@ -50,7 +50,7 @@ def _read_any(files: Sequence[ExportFile], zone: str) -> Exported | None:
     """Detects the format: it is the one in which the files have the most records."""
     readings = []
     for source in SOURCES:
-        with suppress(Exception):  # however a reader fails, the files are not in its format
+        with suppress(Exception):  # any failure of a reader means that the files are not in its format
             readings.append(_read(files, source, zone))
     readings = [exported for exported in readings if _count_records(exported)]
     return max(readings, key=_count_records, default=None)

@@ -1,4 +1,4 @@
-"""Another name server, which is queried with a client subnet for each line, and again after trouble."""
+"""Queries another name server with a client subnet for each line. Repeats queries that get no usable response."""
 
 from __future__ import annotations
 
@@ -30,8 +30,10 @@ from trunkline.providers.compare.records import NODATA, NXDOMAIN, Answer, Record
 MAX_PORT = 65_535
 
 FAILURES_IN_A_ROW = 3
-"""After this many unanswered questions in a row, those with the same name or type are sent only once. Some servers
-never answer certain types, and repeating each such query would take hours."""
+"""After this many unanswered questions in a row about one name or type, further questions about it are sent only once.
+
+Some servers never answer certain types, and repeating each such query would take hours.
+"""
 
 TIMED_OUT = "timeout"
 
@@ -93,10 +95,10 @@ class ServerAddress:
 
 
 class OtherServer:
-    """The other server during one round, for any number of threads.
+    """The other server during one round. Any number of threads may use it.
 
-    `queries` counts all that were sent, and `trouble` those without a usable response, by cause. `scopes` has the scope
-    prefix lengths of the client subnets in all responses.
+    `queries` is the number of queries sent. `trouble` counts, by cause, the queries without a usable response. `scopes`
+    has the scope prefix lengths of the client subnets in all responses.
     """
 
     def __init__(self, address: ServerAddress, zone: str, pace: Pace, patience: Patience) -> None:
@@ -115,7 +117,7 @@ class OtherServer:
         """A question and a client for which the server has answered."""
 
     def require_answer(self, questions: Sequence[Question], client: str) -> OtherAnswer:
-        """The answer to the first of these questions that gets one. Raises OtherServerFailed if none does."""
+        """Asks the questions in turn, and returns the first answer. Raises OtherServerFailed if none is answered."""
         cause = ""
         for question in questions:
             try:
@@ -149,7 +151,7 @@ class OtherServer:
         return answer
 
     def _ask_patiently(self, question: Question, client: str) -> OtherAnswer:
-        """Repeats a query with growing pauses. These vary at random, so that threads do not repeat in step."""
+        """Repeats a query with growing pauses. The pauses vary at random, so that threads do not repeat in step."""
         patience = self._patience
         causes: Counter[str] = Counter()
         pause = patience.first_pause

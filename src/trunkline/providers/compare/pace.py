@@ -7,11 +7,11 @@ import time
 from concurrent.futures import CancelledError
 
 MIN_RATE = 10
-"""Queries a second below which trouble does not lower the rate."""
+"""Trouble does not lower the rate below this many queries a second."""
 
 AFTER_TROUBLE = 0.9
 AFTER_ANSWER = 1.02
-"""The factors by which the rate changes. It settles where a server with a rate limit answers five of six queries."""
+"""The factors by which the rate changes. If a server has a rate limit, it ends up answering five of six queries."""
 
 
 class Pace:

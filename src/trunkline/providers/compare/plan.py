@@ -25,7 +25,7 @@ NOT_COMPARED = frozenset(["SOA", "DNSKEY", "RRSIG", "NSEC", "NSEC3", "NSEC3PARAM
 """Types that always differ between two providers."""
 
 DELEGATION_TYPES = ("NS", "DS")
-"""Types that are compared only below the apex. Nothing else is compared at a delegation, or below it."""
+"""Types that are compared only below the apex. No other type is compared at a delegation, and none below it."""
 
 CARRIERS = ("telecom", "unicom", "mobile")
 CONTINENTS = ("os_asia", "os_euro", "os_namerica", "os_samerica", "os_africa", "os_oceanica")
@@ -43,14 +43,15 @@ MAX_DRAWS = 50
 
 MIN_RATE = 20
 MAX_RATE = 100
-"""Queries a second, for small zones and for those of 200 names or more."""
+"""Queries a second. Small zones get MIN_RATE, and zones of 200 names or more get MAX_RATE."""
 
 
 @dataclass(slots=True)
 class Name:
     """A name to compare, with the types and lines that this node or the export has for it.
 
-    A name `is_guessed` if neither has records for it. Servers disagree about whether such names exist.
+    A name `is_guessed` if neither this node nor the export has records for it. Servers disagree about whether such
+    names exist.
     """
 
     name: str
@@ -81,7 +82,7 @@ class Plan:
 
     @property
     def rate(self) -> int:
-        """Queries a second. Small zones get fewer, because rate limits count the queries for the same name."""
+        """Queries a second. Small zones get a lower rate, because rate limits count the queries for the same name."""
         return min(max(len(self.names) // 2, MIN_RATE), MAX_RATE)
 
     @property
@@ -140,10 +141,10 @@ def _steered(domains: Iterable[AccessDomain], config: Config) -> Iterator[Seen]:
 
 
 def _compared_types(type: str) -> Sequence[str]:
-    """The types to query for a type in a zone or an export; none for one that only the provider knows."""
+    """The query types that test a record type of a zone or an export; empty for a type that only the provider knows."""
     if type in ("ALIAS", "ANAME"):
         return ADDRESS_TYPES
-    if type == "CNAME":  # clients get it in answers for A, and some servers steer only those
+    if type == "CNAME":  # clients get a CNAME by querying for A, and some servers steer only such queries
         return ("A",)
     try:
         code = dns.rdatatype.from_text(type)
@@ -164,14 +165,14 @@ def _guessed_names(names: Iterable[str], zone: str) -> set[str]:
 
 
 def _under_wildcard(name: Name) -> Name:
-    """A name that a wildcard answers, in place of the wildcard. Other names are returned as they are."""
+    """Replaces a wildcard with a made-up name that the wildcard matches. Other names are returned as they are."""
     if not name.name.startswith("*."):
         return name
     return Name(MADE_UP_LABEL + name.name.removeprefix("*"), name.types, name.lines, name.is_guessed)
 
 
 def _answers(domain: AccessDomain, config: Config) -> int:
-    """About how many answers an access domain has for different lines. A weighted one counts several times."""
+    """About how many answers an access domain has for different lines. A weighted answer counts several times."""
     answers_by_line: dict[str, int] = defaultdict(int, {DEFAULT: 1})
     for pool_ref in domain.pools:
         pool = config.pools[pool_ref.pool]

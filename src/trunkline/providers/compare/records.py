@@ -1,4 +1,4 @@
-"""Answers in a form that is equal for two servers if it means the same to clients."""
+"""Normalizes answers, so that the answers of two servers are equal if they mean the same to clients."""
 
 from __future__ import annotations
 
@@ -17,7 +17,10 @@ from trunkline.providers.answers import RECORD_TYPE_OF
 
 
 class Record(NamedTuple):
-    """One record of an answer. An answer without records has one with an empty type, and the response code as data."""
+    """One record of an answer.
+
+    An empty answer is represented by a pseudo-record, whose type is empty and whose data is the response code.
+    """
 
     type: str
     data: str
@@ -49,7 +52,7 @@ NXDOMAIN = Record("", "NXDOMAIN")
 
 @lru_cache(4096)
 def read_record(type: str, data: str) -> Record:
-    """The record with this data in the notation of zone files."""
+    """Parses a record whose data is in the notation of zone files."""
     return Record.of(dns.rdata.from_text("IN", type, data, origin=dns.name.root, relativize=False))
 
 
@@ -59,5 +62,5 @@ def endpoint_record(endpoint: str) -> Record:
 
 
 def is_negative(records: Iterable[Record]) -> bool:
-    """Whether these stand for answers without records."""
+    """Whether all these records are pseudo-records that stand for empty answers, such as NODATA or NXDOMAIN."""
     return not any(record.type for record in records)

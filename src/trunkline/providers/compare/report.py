@@ -12,7 +12,7 @@ from trunkline.providers.compare.records import NODATA
 from trunkline.providers.compare.result import Comparison, Difference
 
 MAX_EXAMPLES = 3
-"""The names that are shown for each pair of TTLs, and for each cause of unanswered questions."""
+"""The maximum number of names that are shown for each pair of TTLs, and for each cause of unanswered questions."""
 
 
 def report(comparison: Comparison, server: str) -> Iterator[str]:
@@ -26,7 +26,7 @@ def report(comparison: Comparison, server: str) -> Iterator[str]:
 
 
 def summary(comparison: Comparison) -> str:
-    """The numbers of answers: one for each name, type and line."""
+    """How many answers are equal, differ or are missing. Each combination of name, type and line is one answer."""
     different = sum(len(difference.lines) for difference in comparison.differences)
     text = f"{count(comparison.names, 'name')} × {count(comparison.lines, 'line')}: "
     text += f"{comparison.equal:,} equal, {different:,} differ"

@@ -9,7 +9,7 @@ from typing import Literal
 from trunkline.providers.compare.draws import Kind
 
 RARE_SHARE = 0.25
-"""The share of the answers for which the confidence is stated."""
+"""The stated confidence is the probability of finding a record that is in this share of the answers."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,7 +71,7 @@ class Comparison:
     `with_export`            whether the names of an export were compared too
     `queries`                the number of queries to the other server
     `trouble`                how many of them got no usable response, by cause
-    `same_soa`               whether the other server has this node's SOA record, so that it may be a copy of it
+    `same_soa`               whether the other server has this node's SOA record, which suggests a copy of this node
     """
 
     names: int

@@ -30,10 +30,11 @@ ROUNDING_ERROR = 1e-9
 class Expected:
     """The answers of this node to one question of one client.
 
-    `shares`       each record with the probability that an answer has it; None for one that may have any share
+    `shares`       each record with the probability that an answer has it; None if any share is acceptable
     `line`         the line that decided, if any
     `ttl`          None if it cannot be compared
-    `equivalents`  records of the other server that stand for an answer of this node, as a CNAME for a flattened host
+    `equivalents`  maps a record of the other server to the answer of this node that means the same; for example, it
+                   maps a CNAME to the addresses of the flattened host
     """
 
     shares: Mapping[Record, float | None]
@@ -74,7 +75,7 @@ class ThisNode:
         return row.line, row.asker
 
     def expected(self, question: Question, clients: Mapping[str, str]) -> dict[str, Expected]:
-        """The answers for each line, of which `clients` has an address."""
+        """The answers of this node on each line. `clients` maps each line to the address of a client on it."""
         if question.type == "NS" and (delegation := self._delegation(question.name)):
             return dict.fromkeys(clients, delegation)
         by_line = {}
@@ -105,7 +106,7 @@ class ThisNode:
                 because = f"the zone {self._zone.name} has this CNAME record"
                 return replace(fixed, ttl=self._cname_ttl(explanation.name), because=because)
             fixed = replace(fixed, ttl=domain.ttl if domain else None)
-        if explanation.hosts:  # the TTL follows the host's
+        if explanation.hosts:  # the TTL depends on the TTL of the flattened host, so it cannot be compared
             fixed = replace(fixed, ttl=None, equivalents=_flattened(explanation))
         return replace(fixed, shares=shares, line=explanation.line) if is_steered else fixed
 
@@ -170,7 +171,7 @@ def _flattened(explanation: Explanation) -> Mapping[Record, Answer]:
 
 
 def _records_of_other_networks(explanation: Explanation) -> Sequence[Record]:
-    """The available endpoints that this client does not get only because a list is sticky."""
+    """The available endpoints that a sticky list gives to other networks, and therefore not to this client."""
     return [
         endpoint_record(address.endpoint or "")
         for pool in explanation.pools

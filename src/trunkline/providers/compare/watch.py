@@ -49,7 +49,10 @@ class Changes:
 def watch(
     compare: Callable[[], Comparison], server: str, pause: float, sleep: Callable[[float], None] = time.sleep
 ) -> NoReturn:
-    """Logs round after round. Only an error in the first round ends it, because that is probably a wrong option."""
+    """Repeats the comparison forever, and logs each round.
+
+    An error in the first round is raised, because its cause is probably a wrong option. Later errors are only logged.
+    """
     changes = Changes(server)
     _log([*changes.after(compare())])
     while True:

@@ -73,7 +73,7 @@ def _stanzas(file: ExportFile, conversion: Conversion) -> list[Stanza]:
 
 
 def _names(objects: Objects) -> dict[tuple[str, str], Entry]:
-    """The wide IP for each DNS name and type. The name of a wide IP precedes an alias of another one."""
+    """The wide IP for each DNS name and type. One wide IP's own name wins over another wide IP's alias."""
     entries = objects.all("wideip")
     spellings = [(entry.short_name, entry) for entry in entries]
     for entry in entries:
@@ -95,7 +95,8 @@ def _names(objects: Objects) -> dict[tuple[str, str], Entry]:
 def _list_wildcards(names: Collection[str], conversion: Conversion) -> None:
     """Lists each wildcard with other wide IPs below its parent.
 
-    On BIG-IP, a wildcard matches every name without a wide IP of its own. In DNS, existing names hide it (RFC 4592).
+    On BIG-IP, a wildcard matches every name without a wide IP of its own. In DNS, a wildcard does not match an
+    existing name, or the names below an existing name (RFC 4592).
     """
     for name in sorted(names):
         for parent in with_parents(name.removeprefix("*."))[1:]:
@@ -105,7 +106,7 @@ def _list_wildcards(names: Collection[str], conversion: Conversion) -> None:
 
 
 def _dns_name(spelling: str) -> str:
-    """The normalized name. One with a pattern stays as it is, and is listed later."""
+    """The normalized name. A name with a pattern is only converted to lower case, and is listed later."""
     is_pattern = "?" in spelling or "*" in spelling.removeprefix("*.")
     return spelling.lower() if is_pattern else normalize_name(spelling)
 

@@ -1,7 +1,7 @@
 """Chains: groups of servers in the order of failover.
 
-BIG-IP draws among pools that have chains of their own. An access domain has one level less, so such a draw is
-rewritten as a single chain.
+BIG-IP can draw one of several pools, each of which has a chain of its own. An access domain has one level of choice
+less, so such a draw is rewritten as a single chain.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from trunkline.providers.answers import Group, Server, whole_weights
 
 Chain = tuple[Group, ...]
 Draw = Sequence[tuple[int, Chain]]
-"""Chains with their weights. One of those that have an available server is drawn."""
+"""Chains with their weights. One chain is drawn from among the chains that have an available server."""
 
 
 def without_weight(server: Server) -> Server:
@@ -33,7 +33,10 @@ def group_of(servers: Iterable[Server], policy: str, name: str) -> Group:
 
 
 def without_repeats(groups: Iterable[Group]) -> Chain:
-    """The chain without servers that an earlier group has too: they are down by the time of the later group."""
+    """Removes from each group the servers that an earlier group has too.
+
+    A later group is used only if all earlier groups are down, so these servers could never be returned from it.
+    """
     earlier: set[Server] = set()
     chain = []
     for group in groups:
@@ -85,7 +88,10 @@ def merges_exactly(draw: Draw) -> bool:
 
 
 def _keeps_its_share(levels: Chain) -> bool:
-    """Whether a chain keeps its share after merging. Its first choice must never fail, or be its only server."""
+    """Whether a chain keeps its share of the answers after merging.
+
+    That requires a first choice that cannot fail, or a chain with only one server.
+    """
     first = levels[0]
     if first.policy == "round_robin":
         return False

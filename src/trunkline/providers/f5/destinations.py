@@ -20,13 +20,13 @@ PORTS = {
     **{"radan-http": 8088, "pcsync-https": 8443, "ddi-tcp-1": 8888, "cslistener": 9000, "websm": 9090},
     "tungsten-https": 9443,
 }
-"""The names that BIG-IP has for common ports. Some differ from /etc/services, which is used for all others."""
+"""The names that BIG-IP has for common ports. Some differ from /etc/services. Other names are looked up there."""
 
 _ROUTE_DOMAIN = re.compile(r"%\d+")
 
 
 class Destination(NamedTuple):
-    """An IP address and a port, which may be a name. Either is empty for a wildcard."""
+    """An IP address and a port. The port may be a name such as https. A field is empty if it is a wildcard."""
 
     address: str
     port: str
@@ -43,7 +43,7 @@ def read_destination(text: str) -> Destination:
 
 
 def read_address(text: str) -> str:
-    """An IP address without its route domain, which answers do not have; empty for a wildcard."""
+    """An IP address; empty for a wildcard. The route domain is removed, because DNS answers cannot carry it."""
     address = without_route_domain(text)
     if address in WILDCARDS:
         return ""

@@ -26,7 +26,10 @@ are used."""
 
 @dataclass(slots=True)
 class GlobalSettings:
-    """The settings, with BIG-IP's defaults. `failure_rcode` is empty unless it replaces the answer of BIND."""
+    """The settings, with BIG-IP's defaults.
+
+    `failure_rcode` is the response code for when no pool has an answer. If it is empty, BIG-IP's BIND answers then.
+    """
 
     longest_match: bool = True
     allow_zero_scores: bool = True

@@ -1,4 +1,4 @@
-"""Accounts for the objects that no wide IP has led to."""
+"""Reads or lists the objects that no wide IP uses."""
 
 from __future__ import annotations
 
@@ -22,13 +22,19 @@ LISTENER_SETTINGS = (
     *("last-hop-pool", "mask", "persist", "port", "profiles", "source-address-translation", "source-port"),
     *("translate-address", "translate-port", "vlans", "vlans-disabled", "vlans-enabled"),
 )
-"""The settings of a listener that only say where and how queries arrive. Its `rules` and `pool` can answer them."""
+"""The settings of a listener that only say where and how queries arrive.
+
+`rules` and `pool` are not among them, because these two can answer queries.
+"""
 
 SHOWN_NAMES = 5
 
 
 def read_leftovers(servers: Servers, topology: Topology) -> None:
-    """Reads the unused objects, so that only their unknown settings are listed, and names the unused pools."""
+    """Reads the unused objects, and adds a note with the names of the unused pools.
+
+    If an object were not read, all its settings would be listed as not converted, and not only the unknown ones.
+    """
     objects = servers.objects
     if not objects.all("wideip"):
         objects.conversion.differs("the export", "has no wide IPs", "import the files of all partitions together")
@@ -73,7 +79,7 @@ def list_applications(objects: Objects) -> None:
 
 
 def list_other_modules(stanzas: Sequence[Stanza], conversion: Conversion) -> None:
-    """Lists the zones that other parts of BIG-IP sign or serve. Their other objects do not concern DNS answers."""
+    """Lists the zones that other parts of BIG-IP sign or serve. Nothing else in those parts affects DNS answers."""
     for stanza in stanzas:
         zone = without_folder(stanza.header[-1])
         if stanza.header[:4] == ("ltm", "dns", "dnssec", "zone"):

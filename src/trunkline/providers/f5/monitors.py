@@ -1,4 +1,4 @@
-"""Converts the monitors of BIG-IP to checks that judge the same."""
+"""Converts the monitors of BIG-IP to checks that give the same results."""
 
 from __future__ import annotations
 
@@ -51,9 +51,10 @@ _CONTROLS = {"a": "\a", "b": "\b", "e": "\x1b", "f": "\f", "n": "\n", "r": "\r",
 
 @dataclass(slots=True)
 class Monitor:
-    """A monitor of BIG-IP. `body` has the fields of its equivalent, without a protocol if there is none.
+    """A monitor of BIG-IP.
 
-    `alias` is what it checks in place of the address and port of a virtual server.
+    `body` has the fields of the equivalent monitor in trunkline. If there is no equivalent, `body` has no protocol.
+    `alias` is the destination that the monitor checks instead of the address and port of a virtual server.
     """
 
     name: str
@@ -64,7 +65,7 @@ class Monitor:
 
     @property
     def needs_a_port(self) -> bool:
-        """Whether it checks the port of a virtual server. Other monitors can check a server by itself."""
+        """Whether it checks the port of a virtual server. Other monitors need no virtual server to check."""
         return self.body.get("protocol") != "ping" and not self.alias.port
 
     def check(self, conversion: Conversion, port: str, endpoint: str) -> tuple[Check, list[Caveat]]:
@@ -84,7 +85,7 @@ class Monitor:
 
 
 def read_monitor(objects: Objects, reference: str) -> Monitor:
-    """The monitor with this name. One that is missing or has no equivalent is replaced, with a caveat."""
+    """The monitor with this name. If it is missing or has no equivalent, returns a stand-in with a caveat."""
     name = without_folder(reference)
     if entry := objects.find("monitor", reference):
         try:
@@ -126,7 +127,10 @@ def _read(conversion: Conversion, name: str, type: str, settings: Settings) -> M
 
 
 def _timing(settings: Settings) -> Body:
-    """The timing of a monitor. One failure counts, unless ignore-down-response makes BIG-IP wait for `timeout`."""
+    """The timing of a monitor.
+
+    One failed check marks a server as down, unless ignore-down-response makes BIG-IP wait for the whole `timeout`.
+    """
     interval = max(settings.number("interval", DEFAULT_INTERVAL), 1)
     timeout = settings.number("timeout", 120)
     count = ceil(timeout / interval) if is_on(settings, "ignore-down-response") else 1
@@ -180,7 +184,7 @@ def _web_request(conversion: Conversion, monitor: Monitor, settings: Settings, s
 
 
 def _http_fields(send: str, authorization: str) -> Body | None:
-    """The parts of an HTTP request; None if the text is not an ordinary one."""
+    """The fields of a monitor for the HTTP request in `send`; None if that is not an ordinary HTTP request."""
     head, _, content = send.replace("\r\n", "\n").partition("\n\n")
     request_line, *header_lines = head.strip("\n").split("\n")
     request = _REQUEST_LINE.fullmatch(request_line)
@@ -252,7 +256,7 @@ def _payload(send: str) -> Body:
 
 
 def _unescaped(text: str) -> str:
-    """The text with the characters that escapes such as `\\r`, `\\x22` and `\\042` stand for."""
+    """Replaces each escape, such as `\\r`, `\\x22` or `\\042`, with the character that it stands for."""
 
     def character(match: re.Match[str]) -> str:
         escape = match[1]

@@ -92,7 +92,7 @@ class Objects:
         raise Unusable(f"the virtual server {plain_name(member)} is not in the export", EXPORT_ALL)
 
     def _look_up(self, kind: str, reference: str, type: str) -> Entry | None:
-        """Finds an object. Within a partition, tmsh lists objects without their folder, but references include it."""
+        """Finds an object. In a partition, tmsh omits the folder from an object's own name, but not from references."""
         entries = self._entries[kind]
         name = plain_name(reference)
         if entry := entries.get((type, name)):
@@ -136,7 +136,7 @@ def is_enabled(settings: Settings) -> bool:
 
 
 def is_on(settings: Settings, key: str, *, default: bool = False) -> bool:
-    """The value of a switch, for which tmsh has two pairs of words."""
+    """The value of a switch, which tmsh writes as enabled or disabled, or as yes or no."""
     value = settings.choice(key, ("enabled", "disabled", "yes", "no"), None)
     return default if value is None else value in ("enabled", "yes")
 
@@ -150,7 +150,8 @@ def optional_text(settings: Settings, key: str) -> str:
 def _blocks(stanzas: Iterable[Stanza]) -> dict[tuple[str, str, str], Block]:
     """The last definition of each object.
 
-    An earlier one that differs becomes a setting that nothing reads, so it is listed for the names that use the object.
+    If an earlier definition differs, it is stored as an extra setting. Nothing reads that setting, so it is listed for
+    the names that use the object.
     """
     blocks: dict[tuple[str, str, str], Block] = {}
     for stanza in stanzas:

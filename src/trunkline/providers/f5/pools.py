@@ -1,4 +1,4 @@
-"""Pools: their members, and the chain that their preferred, alternate and fallback modes make of them."""
+"""Reads pools, and arranges the members of each in a chain according to its preferred, alternate and fallback modes."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ class Member(NamedTuple):
 
 
 class Step(NamedTuple):
-    """A mode of a pool, and whether it passes over members that are down."""
+    """A mode of a pool, and whether it skips members that are down."""
 
     mode: str
     respects_health: bool
@@ -72,7 +72,7 @@ class Pool:
     steps: list[Step] = field(default_factory=list)
     caveats: list[Caveat] = field(default_factory=list)
     health_caveats: list[Caveat] = field(default_factory=list)
-    """What differs only if clients would get another answer when a member is down."""
+    """Caveats that matter only if clients get another answer while a member is down."""
     notes: list[str] = field(default_factory=list)
 
     @property
@@ -151,7 +151,7 @@ def read_pool(servers: Servers, entry: Entry, record_type: str) -> Pool:
         _read_max_answers(pool, settings)
     _read_modes(pool, settings, respects_health=servers.global_settings.fallback_respects_health)
     _read_health_options(pool, settings)
-    if host_name := optional_text(settings, "cname"):  # version 11 answers with it in place of the members
+    if host_name := optional_text(settings, "cname"):  # version 11 returns this name instead of the members
         pool.members = [Member(Server(normalize_name(host_name)), frozenset({DEFAULT}))]
         pool.steps = [Step("round-robin", respects_health=True)]
     return pool
@@ -230,7 +230,8 @@ def _read_modes(pool: Pool, settings: Settings, *, respects_health: bool) -> Non
             return
         if mode == "none" or (mode == "fallback-ip" and not pool.fallback_ip):
             continue
-        if mode in DYNAMIC_MODES:  # without measurements, BIG-IP uses the alternate mode too
+        # Where possible, the alternate mode replaces a dynamic mode, as it does on BIG-IP without measurements.
+        if mode in DYNAMIC_MODES:
             has_static_alternate = position == 0 and modes[1] in STATIC_MODES
             step = step._replace(mode=modes[1] if has_static_alternate else "round-robin")
         if mode in (*DYNAMIC_MODES, "static-persistence"):
@@ -239,7 +240,7 @@ def _read_modes(pool: Pool, settings: Settings, *, respects_health: bool) -> Non
 
 
 def _list_replaced_mode(pool: Pool, mode: str, step: Step) -> None:
-    """Lists a mode without an equivalent, unless it never has a choice."""
+    """Lists a mode that has no equivalent, unless the mode is never reached or has only one endpoint to choose."""
     modes_for_all_members = ("round-robin", "global-availability", "static-persistence")
     is_never_reached = step.respects_health and any(earlier.mode in modes_for_all_members for earlier in pool.steps)
     endpoints = {member.server.endpoint for member in pool.members}

@@ -42,7 +42,7 @@ NETCOM = {"cnc": "unicom", "beijingcnc": "cn_unicom_beijing", "shanghaicnc": "cn
 EVERYONE = ip_network("0.0.0.0/0")
 MAX_REGION_DEPTH = 20
 MAX_REGION_PARTS = 10_000
-"""Limits the regions within a region, each counted as often as it is reached."""
+"""The maximum number of regions within a region. A region that is reached several times counts each time."""
 
 CUSTOM_LINE = "add a custom line with its networks"
 
@@ -51,7 +51,11 @@ _PROVINCE_SUFFIX = re.compile(r"(sheng|shi|(zhuangzu|huizu|uygur)?(zizhiqu)?)$")
 
 @dataclass(eq=False, slots=True)
 class Selector:
-    """Selects what has one of the `traits` or is selected by a part, unless an exception selects it."""
+    """Selects clients, pools or members.
+
+    A candidate is selected if it has one of the `traits`, or if one of the `parts` selects it. It is never selected if
+    one of the `exceptions` selects it.
+    """
 
     label: str
     traits: set[Trait] = field(default_factory=set)
@@ -103,7 +107,7 @@ class Selectors:
         return self.region(entry, depth)
 
     def region(self, entry: Entry, depth: int = 0) -> Selector:
-        """A region. Members with `not` are exceptions; if it has no others, it selects everything else."""
+        """A region. Members with `not` are exceptions. A region with only such members selects all but them."""
         if depth > MAX_REGION_DEPTH:
             raise Unusable(f"the region {entry.name} contains itself, or is nested more than {MAX_REGION_DEPTH} deep")
         if entry in self._regions:
@@ -141,7 +145,7 @@ def _include(whole: Selector, part: Selector) -> None:
 
 
 def _place(kind: str, value: str) -> Selector:
-    """The selector for a place or carrier. One without a line selects nobody, and has a caveat."""
+    """The selector for a location or carrier. If trunkline has no line for it, it selects nothing and has a caveat."""
     selector = Selector(f"{kind} {value}", set(_lines(kind, value)), names_a_place=True)
     if kind == "isp" and value.lower() in NETCOM:
         line = NETCOM[value.lower()]

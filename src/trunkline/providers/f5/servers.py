@@ -1,4 +1,4 @@
-"""Virtual servers: their addresses, whether they are switched on, and the checks at all levels that decide on them."""
+"""Virtual servers: their addresses, whether they are enabled, and the checks of all levels that decide their health."""
 
 from __future__ import annotations
 
@@ -78,7 +78,7 @@ class Servers:
         return virtual_server, Server(virtual_server.destination.address, checks=checks, judgement=judgement)
 
     def host(self, entry: Entry) -> Host:
-        """A server. It is off if its data centre is."""
+        """Reads a server. It counts as disabled if its data centre is disabled."""
         settings = entry.settings
         skip_limits(settings)
         name = settings.text("datacenter", "")
@@ -97,7 +97,7 @@ class Servers:
         return Host(datacenter_name, own_addresses, self.rule(settings), is_server_enabled and is_datacenter_enabled)
 
     def virtual_server(self, server: Entry, entry: Entry, dependencies: Sequence[str] = ()) -> VirtualServer:
-        """A virtual server with the checks of all those that it depends on, directly or through others."""
+        """Reads a virtual server, and adds the checks of every virtual server that it depends on, even indirectly."""
         virtual_server = self._by_itself(server, entry)
         visited = {entry}
         pending = [*entry.settings.named_children("depends-on"), *dependencies]
@@ -153,7 +153,7 @@ class Servers:
         return virtual_server
 
     def _require(self, virtual_server: VirtualServer, rule: Rule, host: Host | None = None) -> None:
-        """Adds the checks of a rule. `host` is set if the rule is a server's."""
+        """Adds the checks of a rule. `host` is set if the rule belongs to a server, and is that server."""
         checks = []
         for monitor in rule.monitors:
             endpoint = self._endpoint(virtual_server, monitor, host) if host else ""
@@ -179,7 +179,7 @@ class Servers:
 
 
 def skip_limits(settings: Settings) -> None:
-    """Skips the limits on load that are switched off. The others remain to be listed."""
+    """Skips the limits on load that are switched off. Active limits stay unread, so that they are listed."""
     for limit in LIMITS:
         status = f"limit-{limit}-status"
         if settings.peek(status) != "enabled" and not is_on(settings, status):
@@ -200,7 +200,10 @@ def _add_dependency(virtual_server: VirtualServer, other: VirtualServer) -> None
 
 
 def _combined(requirements: Sequence[Requirement]) -> tuple[tuple[Check, ...], str, bool]:
-    """The checks and the judgement of an address that must meet all requirements, and whether they mean the same."""
+    """Combines requirements that an address must all meet.
+
+    Returns the checks, the judgement, and whether these two express the requirements exactly.
+    """
     checks = tuple(dict.fromkeys(check for requirement in requirements for check in requirement.checks))
     strict = [requirement for requirement in requirements if requirement.needed == len(requirement.checks)]
     mandatory = {check for requirement in strict for check in requirement.checks}

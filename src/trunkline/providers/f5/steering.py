@@ -15,7 +15,7 @@ from trunkline.providers.f5.topology import Scores, Topology
 from trunkline.providers.listing import Caveat
 
 ALL_DOWN = {"noerror": "empty", "servfail": "servfail"}
-"""The values of `all_down` for the response codes that have one."""
+"""The value of `all_down` for each response code that has an equivalent."""
 
 BIND_BEFORE_NEXT_POOL = Caveat(
     "while a pool with fallback-mode return-to-dns is down, BIG-IP's BIND answers with all addresses, also dead ones; "
@@ -51,7 +51,7 @@ class WideIp:
     allow_zero_scores: bool
     caveats: dict[Caveat, None] = field(default_factory=dict)
     choice_caveats: dict[Caveat, None] = field(default_factory=dict)
-    """What differs only if there is more than one answer."""
+    """Caveats that matter only if the name has more than one possible answer."""
 
     @property
     def all_pools(self) -> list[Pool]:
@@ -60,7 +60,7 @@ class WideIp:
         return [*pools, self.last_resort] if self.last_resort else pools
 
     def steering(self, topology: Topology) -> Steering:
-        """The steering, which has no groups if there is nothing to answer. It adds to the caveats."""
+        """Returns the steering, and adds to the caveats. The steering has no groups if there is nothing to answer."""
         scores = topology.scores(self._candidates())
         draws = scores.by_line(lambda client: self._draws(scores, client))
         self.choice_caveats |= dict.fromkeys(scores.caveats)
@@ -131,7 +131,10 @@ class WideIp:
                 return
 
     def _by_weight(self, draws: Sequence[Draw]) -> Steering | None:
-        """The policy weight over the pools. It needs one draw, after which only a fixed answer may follow."""
+        """A steering that chooses among the pools with the policy `weight`; None if that policy does not fit.
+
+        The policy fits if there is one draw among several pools, followed by nothing or by a fixed answer.
+        """
         if not draws or len(draws[0]) == 1:
             return None
         weights: dict[Group, int] = {}
@@ -162,8 +165,8 @@ class WideIp:
     def _in_sequence(self, chains: dict[str, Chain]) -> Steering:
         """The steering for a chain on each line.
 
-        After the end of its chain, a client would get the servers of other lines. So a chain that lacks some of them
-        ends with the answer of BIND.
+        If a client's whole chain is down, trunkline would return the servers of other lines. To prevent that, a chain
+        that lacks some of those servers gets a last group with BIND's answer, which is all members.
         """
         if set(chains.values()) == {chains[DEFAULT]}:
             return Steering(chains[DEFAULT], "sequence")

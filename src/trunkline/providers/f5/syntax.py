@@ -1,4 +1,7 @@
-"""Parses what tmsh writes: `bigip_gtm.conf`, and the output of `list`, also with `one-line` and from a terminal."""
+"""Parses what tmsh writes: `bigip_gtm.conf`, and the output of `list`.
+
+That output may have been made with the option `one-line`, and may have been copied from a terminal.
+"""
 
 from __future__ import annotations
 
@@ -47,7 +50,7 @@ class Stanza(NamedTuple):
 
 @dataclass(slots=True)
 class ParsedFile:
-    """The objects of a file, and the lines between them that are neither comments nor prompts.
+    """The objects of a file, and the numbers of the text lines between them that are neither comments nor prompts.
 
     The blocks of iRules and of objects that do not belong to BIG-IP DNS are empty.
     """
@@ -57,7 +60,7 @@ class ParsedFile:
 
 
 def parse(file: ExportFile) -> ParsedFile:
-    """The objects in a file. Raises DocumentError if one is incomplete, because others may then be missing too."""
+    """The objects in a file. Raises DocumentError for an incomplete object, because others may then be missing."""
     text = re.sub(r"\r+\n", "\n", file.text)
     text = _TERMINAL_OUTPUT.sub("", text).replace("\r", "")
     starts = [match.start() for match in _HEADER.finditer(text)]
@@ -88,7 +91,7 @@ def _add_stanza(text: str, parsed: ParsedFile) -> str:
     if header[0] == "gtm" and header[1:2] != ("rule",):
         parsed.stanzas.append(Stanza(header, parser.settings()))
         return parser.rest()
-    # The quotes and braces of Tcl follow other rules, so such an object lasts until the next one begins.
+    # The quotes and braces of Tcl follow other rules, so this object is not parsed: it ends where the next begins.
     if not _CLOSING_LINE.search(text) and text.count("{") > text.count("}"):
         raise _Damaged("has no closing brace")
     parsed.stanzas.append(Stanza(header, {}))

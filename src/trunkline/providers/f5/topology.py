@@ -24,7 +24,7 @@ LONGEST_MATCH_ORDER = ("subnet", "datacenter", "pool", "region", "isp", "geoip-i
 
 
 WILDCARD_DISCOUNT = 0.5
-"""Lowers the score of a record for all clients, so that a narrower record with the same score wins."""
+"""Subtracted from the score of a record that matches all clients, so that a narrower record with that score wins."""
 
 TIE = Caveat(
     "a topology record for 0.0.0.0/0 has the same score as a narrower one: BIG-IP may take turns between their "
@@ -45,7 +45,7 @@ class Record(NamedTuple):
 
 @dataclass(slots=True)
 class SubnetClass:
-    """Subnets that the same selectors select. `traits` are those of any one of them."""
+    """Subnets that are all selected by the same selectors. `traits` are the traits of one representative subnet."""
 
     label: str
     networks: list[IPNetwork]
@@ -97,7 +97,7 @@ class Topology:
         return Scores(self, records, tuple(dict.fromkeys(clients)), caveats)
 
     def subnet_classes(self, selectors: tuple[Selector, ...]) -> list[SubnetClass]:
-        """The subnets of these selectors, divided by the selectors that contain them."""
+        """The subnets of these selectors, grouped by which of the selectors contain them."""
         with_subnets = tuple(selector for selector in selectors if any(map(_is_network, selector.traits)))
         if with_subnets not in self._subnet_classes:
             self._subnet_classes[with_subnets] = _divide(with_subnets)
@@ -144,7 +144,7 @@ class Scores:
     caveats: list[Caveat]
 
     def of(self, candidate: Traits, client: Traits) -> float:
-        """The score of the first record that selects both; 0 if there is none."""
+        """The score of the first record that selects both the candidate and the client; 0 if there is none."""
         return next((record.score for record in self._records[candidate] if record.clients.selects(client)), 0)
 
     def list_ties(self, scores: Collection[float]) -> None:
@@ -154,7 +154,10 @@ class Scores:
             self.caveats.append(TIE)
 
     def by_line(self, choose: Callable[[Traits], T]) -> dict[str, T]:
-        """What `choose` gives the clients on each line, with as few lines as possible. It adds custom lines."""
+        """What `choose` gives the clients on each line, with as few lines as possible.
+
+        Adds the custom lines that are needed to the conversion.
+        """
         if not self._clients:
             return {DEFAULT: choose(frozenset({DEFAULT}))}
         used_lines = {trait for selector in self._clients for trait in selector.traits if isinstance(trait, str)}
@@ -171,7 +174,10 @@ class Scores:
         return self._by_custom_line(choose, places) | chosen
 
     def _by_custom_line(self, choose: Callable[[Traits], T], places: set[Traits]) -> dict[str, T]:
-        """What the clients on each custom line get. It precedes all other lines, so their place does not matter."""
+        """What the clients on each custom line get.
+
+        A custom line precedes all other lines, so the answer cannot depend on the location of its clients.
+        """
         chosen = {}
         nowhere: Traits = frozenset({DEFAULT})
         for subnets in self._topology.subnet_classes(self._clients):
@@ -219,7 +225,10 @@ def _is_network(trait: Trait) -> bool:
 
 
 def _longest_match_rank(ldns: str, server: str) -> tuple[int, ...]:
-    """Records without `not` come first, and those for all clients last. Then the narrower sides come first."""
+    """The sort key of a record for longest match.
+
+    Records for all clients come last. Among the rest, records without `not` come first. Ties go to the narrower record.
+    """
     return _is_wildcard(ldns), ldns.startswith("not "), server.startswith("not "), *_width(ldns), *_width(server)
 
 

@@ -31,14 +31,17 @@ PERSISTENCE_MASKS = {"persist-cidr-ipv4": 24, "persist-cidr-ipv6": 48}
 """The settings for the size of a client network, with the prefix lengths that sticky answers have."""
 
 RECORD_FIELDS = {"mx": {"priority": 10}, "srv": {"priority": 10, "weight": 10, "port": 0}}
-"""The types that become plain records: the settings of a member that precede its name, with their defaults."""
+"""The types of wide IPs that become plain records.
+
+Each type has the member settings that precede the host name in the data of a record, with their defaults.
+"""
 
 _PATTERN = re.compile(r"[*?]")
 
 
 @dataclass(slots=True)
 class WideIpReader:
-    """Adds a wide IP to the conversion under one `name`, which is its own or an alias."""
+    """Adds a wide IP to the conversion under one `name`, which is the wide IP's own name or an alias."""
 
     servers: Servers
     topology: Topology

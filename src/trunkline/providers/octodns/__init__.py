@@ -4,7 +4,7 @@ yaml_dialect      YAML as octoDNS reads it
 zone_files        the zone of each file, and its options in the configuration
 values            the data of each record type
 dynamic           what `dynamic` and `geo` mean; shared with the provider octodns-trunkline
-steered           reads those records
+steered           reads the records that have `dynamic` or `geo`
 route53_aliases   the type Route53Provider/ALIAS
 """
 
@@ -33,7 +33,10 @@ CLOUDFLARE_AUTO_TTL = 300
 """Seconds; the TTL that Cloudflare calls automatic."""
 
 RESPONSE_KEYS = frozenset(["ResourceRecordSets", "DomainRecords", "RecordList"])
-"""Keys in the exports of other sources. JSON is valid YAML, so these would pass for zones without a usable record."""
+"""Keys in the exports of other sources.
+
+JSON is valid YAML, so such an export would otherwise be taken for a zone that has no usable record.
+"""
 
 NO_EFFECT = {
     "lenient": ANY_VALUE,
@@ -127,7 +130,7 @@ class _ZoneReader:
             raise
 
     def _is_published(self, name: str, type: str, options: Settings) -> bool:
-        """Whether octoDNS writes the record to the provider. It is listed if that is not known."""
+        """Whether octoDNS writes the record to the provider. If that is uncertain, the record is listed."""
         conversion = self._conversion
         if type == "NS" and name != self._zone and name in conversion.zones:
             return False  # a sub-zone of this import is delegated to its own name servers
@@ -169,7 +172,7 @@ class _ZoneReader:
         return ttl
 
     def _add_steered(self, name: str, type: str, ttl: int, record: Settings, values: Sequence[str]) -> bool:
-        """Adds the record if it is a valid dynamic one. Returns whether it did."""
+        """Adds the record if it has a valid `dynamic` or `geo`. Returns whether the record was added."""
         options = record.child("octodns")
         if not is_steered(record, type):
             options.skip("healthcheck", "trunkline")  # octoDNS neither checks nor steers a plain record

@@ -1,7 +1,8 @@
 """What a record with `dynamic` or `geo` means, in terms of lines, pools and a monitor.
 
 `trunkline import octodns` and the provider octodns-trunkline both use this file, so that a record means the same in
-both. The provider has a link to it, and runs without trunkline: use only the standard library of Python 3.10 here.
+both. The provider includes this file through a link, and runs without trunkline. So this file may use only the standard
+library of Python 3.10.
 """
 
 from __future__ import annotations
@@ -37,7 +38,7 @@ _LINE_CODE = re.compile(r"[a-z][a-z0-9_-]*")
 
 @dataclass(frozen=True)
 class Member:
-    """A value of a pool. `status` is obey (its health decides), up or down."""
+    """A value of a pool. `status` is `up`, `down`, or `obey`, which lets the health check decide."""
 
     endpoint: str
     weight: int = 1
@@ -46,7 +47,7 @@ class Member:
 
 @dataclass(frozen=True)
 class Pool:
-    """Servers that answer together. `policy` is weight for one of them in an answer, and round_robin for all."""
+    """Servers that answer together. With the `policy` weight, an answer has one server; with round_robin, all."""
 
     members: tuple[Member, ...]
     policy: str
@@ -119,7 +120,10 @@ def _member(value: Data) -> Member:
 
 
 def _from_geo(geo: Data) -> Data:
-    """The older `geo` as pools and rules. The narrowest place counts, and each fails over to the record's values."""
+    """Converts the older `geo` to pools and rules.
+
+    The narrowest location wins. Each pool fails over to the record's own values.
+    """
     pools = {code: {"values": [{"value": value} for value in values]} for code, values in geo.items()}
     narrowest_first = sorted(geo, key=len, reverse=True)
     return {"pools": pools, "rules": [{"geos": [code], "pool": code} for code in narrowest_first]}
@@ -128,8 +132,8 @@ def _from_geo(geo: Data) -> Data:
 def _first_pools(rules: Sequence[Data], record: DynamicRecord) -> dict[str | Subnets, str]:
     """The pool of the first rule that matches each line.
 
-    trunkline takes the narrowest line, so a place is left out if an earlier rule has a wider one. Subnets come before
-    geos in both programs.
+    In octoDNS the first matching rule wins, but in trunkline the narrowest line wins. So a location is left out if an
+    earlier rule has a wider location that contains it. Subnets come before geos in both programs.
     """
     first_pools: dict[str | Subnets, str] = {}
     earlier_networks: dict[int, set[Network]] = {}
@@ -169,7 +173,7 @@ def _is_within(network: Network, others_by_length: Mapping[int, set[Network]]) -
 
 
 def _lines_of(geo: str, losses: list[Loss], subdivisions: list[str]) -> tuple[str, ...]:
-    """The lines of a continent or a country. Any other place has none, and is added to one of the lists."""
+    """The lines of a continent or a country. A code without a line is added to `losses` or `subdivisions`."""
     match = _GEO.fullmatch(geo)
     if not match:
         losses.append(Loss(f"{geo} is not a continent or a country", "the rule does not apply to it", "correct it"))

@@ -19,7 +19,7 @@ ROUTE53_TIMING = {"request_interval": "interval", "failure_threshold": "evaluati
 
 
 def is_steered(record: Settings, type: str) -> bool:
-    """Whether the record has answers by place or by health."""
+    """Whether the answers of the record depend on the client's location or on health."""
     return type in STEERED_TYPES and bool(record.peek("dynamic") or record.peek("geo"))
 
 
@@ -85,7 +85,7 @@ def _rule(rule: Settings) -> dict[str, Any]:
 
 
 def _healthcheck(healthcheck: Settings) -> dict[str, Any]:
-    """The settings of a health check that are written. A host that is null is kept: it differs from a missing one."""
+    """The settings that a health check sets explicitly. `host: null` is kept, because it differs from no `host`."""
     data: dict[str, Any] = {key: healthcheck.text(key, None) for key in ("host", "path", "protocol")}
     data["port"] = healthcheck.number("port", None)
     has_host = "host" in healthcheck.keys()  # noqa: SIM118

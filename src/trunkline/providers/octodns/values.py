@@ -20,7 +20,7 @@ _SERVICE_PARAMETER = re.compile(r"mandatory|alpn|no-default-alpn|port|ipv4hint|e
 
 
 def values_key(record: Settings, type: str) -> str:
-    """The key under which a record has its values. If it has both, octoDNS takes the one that fits the type."""
+    """The key of a record's data: `value` or `values`. If a record has both, octoDNS takes the one for its type."""
     preferred, other = ("value", "values") if type in SINGLE_VALUE_TYPES else ("values", "value")
     return other if other in record and preferred not in record else preferred
 
@@ -132,7 +132,7 @@ def _tlsa(value: Settings) -> str:
 
 
 def _uri(value: Settings) -> str:
-    return f'{_numbers(value, "priority", "weight")} "{value.text("target").lower()}"'  # octoDNS publishes it so
+    return f'{_numbers(value, "priority", "weight")} "{value.text("target").lower()}"'  # lower case, as in octoDNS
 
 
 _FORMATS: Mapping[str, Callable[[Settings], str]] = {

@@ -1,7 +1,10 @@
 """Reads YAML as octoDNS does, within the limits of trunkline's own reader.
 
-octoDNS reads YAML 1.1, in which `on` is true and `010` is 8, also as the name of a record. A key may be repeated, and
-`!include` inserts another file. Other values stay as they were written: octoDNS fails on a TXT value such as `1.10`.
+octoDNS reads YAML 1.1, in which `on` is true and `010` is 8. This module applies those rules to the names of records,
+and to the fields that hold a number or a flag. Other values stay as they were written: octoDNS fails on a TXT value
+such as `1.10`.
+
+A key may be repeated, and `!include` inserts another file.
 """
 
 from __future__ import annotations
@@ -37,12 +40,12 @@ _YAML_1_1 = SafeLoader("")
 
 @dataclass
 class OctodnsYaml:
-    """The data of a file. `notes` say where it means something else than it seems to, with the place in the file."""
+    """The data of a file. Each of the `notes` is a position in the file and a warning about a surprising meaning."""
 
     data: Any = None
     notes: list[tuple[str, str]] = field(default_factory=list)
     included: dict[tuple[Path, bool], Any] = field(default_factory=dict)
-    """The data of each included file, so that it is read once: by its path, and whether its keys are names."""
+    """A cache of the data of included files. Its key is a file's path, and whether the file's keys are record names."""
 
 
 def read_octodns_yaml(file: ExportFile) -> OctodnsYaml:
@@ -97,7 +100,7 @@ class _OctodnsBuilder(YamlBuilder):
         return value
 
     def _mapping(self, start: Any, depth: int) -> dict[str, Any]:
-        """Reads a mapping. Of equal keys the last counts, even if `<<` brings it in."""
+        """Reads a mapping. If a key is repeated, the last value wins, even if it is merged in with `<<`."""
         values: dict[str, Any] = {}
         written_keys = set()
         event = self._next_event()
@@ -119,7 +122,7 @@ class _OctodnsBuilder(YamlBuilder):
         return values
 
     def _name(self, event: Any) -> str:
-        """The name of a record. octoDNS converts an unquoted one to a value, and that back to text."""
+        """The name of a record. octoDNS parses an unquoted name as a YAML value, and converts that back to text."""
         written = self._key(event, depth=1)
         if type(event) is not ScalarEvent or not _is_unquoted(event):
             return written

@@ -25,7 +25,7 @@ DUMP = "let octodns-dump write the zone from the provider, and import that file"
 
 @dataclass(frozen=True, slots=True)
 class ZoneOptions:
-    """How octoDNS reads the files of a zone, and the providers that it writes them to.
+    """How octoDNS reads the files of a zone, and the providers to which it writes the zone.
 
     `is_assumed` means that these are the defaults, because no configuration was read.
     """
@@ -37,7 +37,10 @@ class ZoneOptions:
 
 
 def is_configuration(data: Any) -> bool:
-    """Whether a file is the configuration of octoDNS. A zone could have these names too, but its records have types."""
+    """Whether a file is the configuration of octoDNS.
+
+    A zone could also have the keys `providers` and `zones`, as names of records. But a record has a `type`.
+    """
     if not isinstance(data, dict):
         return False
     sections = [data.get("providers"), data.get("zones")]
@@ -89,7 +92,8 @@ def _zone_name(file: ExportFile, written: str, named_zones: Sequence[str]) -> st
 class Configuration:
     """The configuration of octoDNS.
 
-    Its settings have a ledger of their own: most concern the program, and those of providers are secret.
+    Its settings have a separate ledger, so that unread settings are not listed. Most settings concern only the program
+    octoDNS, and the settings of providers are secret.
     """
 
     def __init__(self, data: dict[str, Any]) -> None:
@@ -142,7 +146,11 @@ class Configuration:
         return {key if key.startswith("*") else _without_dot(key): entry for key, entry in entries.items()}
 
     def _entry_of(self, zone: str) -> Settings:
-        """The entry of a zone: its own, that of the zone whose alias it is, or the first whose pattern matches."""
+        """The entry under `zones` that applies to a zone.
+
+        If the zone's own entry is an alias, this is the entry of the source zone. If the zone has no entry of its own,
+        this is the first entry whose pattern matches.
+        """
         if zone in self._entries:
             entry = self._entries[zone]
             source_zone = _without_dot(entry.text("alias", zone))

@@ -1,7 +1,7 @@
 """Amazon Route 53: the responses of list-resource-record-sets, and those about health checks and CIDR locations.
 
-`pages` reads the files, and `record_sets` follows the aliases of a name to a tree. `routing` reduces that tree to the
-`rules` for one client, and `groups` turns the rules of all clients into pools.
+`pages` reads the files, and `record_sets` builds a tree for each name by following its aliases. `routing` reduces that
+tree to the `rules` for one client, and `groups` turns the rules of all clients into pools.
 """
 
 from __future__ import annotations

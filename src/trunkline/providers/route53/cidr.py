@@ -19,7 +19,10 @@ WITH_COLLECTION_ID = "--query \"{CollectionId: 'ID', CidrBlocks: CidrBlocks}\""
 
 @dataclass(frozen=True, slots=True)
 class Location:
-    """Named networks. `inner` are the other locations of its collection that have a network within one of them."""
+    """A named set of networks.
+
+    `inner` has the names of the other locations in the same collection that have a network within these `networks`.
+    """
 
     name: str
     networks: frozenset[IPNetwork]
@@ -46,7 +49,7 @@ class _Collection:
 
 
 class Collections:
-    """The CIDR collections of an export. One without an id is recognized by the names of its locations."""
+    """The CIDR collections of an export. A collection without an id is recognized by its locations' names."""
 
     def __init__(self, pages: Sequence[Page], record_pages: Sequence[Page], conversion: Conversion) -> None:
         self._locations = [(collection.id, collection.locations()) for collection in _collections(pages, conversion)]
@@ -87,7 +90,10 @@ def networks_by_locations(locations: Iterable[Location]) -> dict[tuple[Location,
 
 
 def _collections(pages: Sequence[Page], conversion: Conversion) -> list[_Collection]:
-    """The collections in these pages. Pages do not name their list, so those of several lists cannot be joined."""
+    """The collections in these pages.
+
+    A page does not name its collection. So if a collection has several pages, it must be the only one in the export.
+    """
     is_paged = any(page.is_truncated for page in pages)
     last_pages = [page for page in pages if not page.is_truncated]
     if is_paged and len(last_pages) > 1:

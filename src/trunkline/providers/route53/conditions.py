@@ -12,11 +12,11 @@ from trunkline.providers.listing import Caveat
 
 @dataclass(frozen=True, slots=True)
 class Condition:
-    """Holds if enough of the checks succeed, or if there are none.
+    """Holds if enough of the checks succeed, or if there are no checks.
 
     `constant` is set if the result is known for all times. A condition with neither checks nor a constant may get
-    checks later, so the standbys behind it are kept. `caveats` say how it differs from Route 53's: they are listed only
-    for names whose answers depend on it.
+    checks later, so the standbys behind it are kept. `caveats` say how the condition differs from the one at Route 53.
+    They are listed only for names whose answers depend on the condition.
     """
 
     checks: tuple[Check, ...] = ()
@@ -55,12 +55,17 @@ def both(inner: Condition, outer: Condition) -> Condition:
         return replace(inner if inner.checks else outer, caveats=caveats)
     if inner.needs_all and outer.needs_all:
         return Condition(tuple(dict.fromkeys(inner.checks + outer.checks)), caveats=caveats)
-    difference = "an alias and its target have health checks that one judgement cannot combine: the target's count"
+    difference = (
+        "an alias and its target have health checks that one judgement cannot combine: only the target's are kept"
+    )
     return replace(inner, caveats=(*caveats, Caveat(difference, _SET_BY_HAND)))
 
 
 def at_least(count: int, conditions: Sequence[Condition], label: str) -> Condition:
-    """Holds if `count` of the conditions hold, or as nearly so as a judgement permits. `label` is for messages."""
+    """A condition that holds if at least `count` of the conditions hold. `label` is for messages.
+
+    If no judgement expresses that exactly, the closest judgement is used, and the result has a caveat.
+    """
     varying = [condition for condition in conditions if condition.constant is None]
     count -= conditions.count(UP)
     if count <= 0:

@@ -51,7 +51,10 @@ class Site(NamedTuple):
             yield from continent_lines(continent)
 
     def distance(self, client: Area) -> float:
-        """How far away the site seems to clients: 0 in its own country, and otherwise from their continent's centre."""
+        """How far away the site seems to a client.
+
+        The distance is 0 in the site's own country. Otherwise it is measured from the centre of the client's continent.
+        """
         centre = CENTRES.get(client.continent)
         if self.country and self.country == client.country:
             return 0

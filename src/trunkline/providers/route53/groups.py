@@ -83,7 +83,11 @@ def _fits_a_pool(rule: Rule) -> bool:
 
 
 def _groups(chain: Chain, type: str) -> Iterator[Group]:
-    """The pools of a chain. A draw among failovers becomes a pool of their first choices, then one of their second."""
+    """The pools of a chain.
+
+    A draw among failover rules becomes several pools: one with the first choice of every rule, one with the second
+    choice of every rule, and so on.
+    """
     for rule in chain:
         if not isinstance(rule, Draw):
             yield _group(rule, type)
@@ -96,7 +100,7 @@ def _groups(chain: Chain, type: str) -> Iterator[Group]:
 
 
 def _group(rule: Rule, type: str) -> Group:
-    """One pool for a rule, or the closest if none fits."""
+    """One pool for a rule. If no pool answers exactly like the rule, returns the closest approximation."""
     if isinstance(rule, Draw):
         answers = [(share, answer) for _, share, answer in _steps(rule, 0, Fraction(1))]
         return _weighted_group(answers, type)

@@ -43,7 +43,7 @@ class HealthChecks:
                     entry.skip_all()  # the checks of an account are often exported with each of its zones
 
     def condition(self, check_id: str, name: str, *, is_child: bool = False) -> Condition:
-        """When the check is healthy, for a record set of `name`."""
+        """The condition under which a health check is healthy. `name` is the name of the record set that uses it."""
         entry = self._entries.get(check_id)
         if entry is None and self._truncated_page:
             raise self._truncated_page.missing(f"the page with the health check {check_id}")
@@ -110,7 +110,10 @@ class HealthChecks:
         return Condition((self._check(config, type, "", domain_name),), caveats=(caveat,))
 
     def _check(self, config: Settings, type: str, endpoint: str, host: str, **fields: str) -> Check:
-        """The check of an endpoint, or else of the server itself. If `host` is empty, the Host header is the target."""
+        """A check of `endpoint`, or of the server itself if `endpoint` is empty.
+
+        If `host` is empty, the Host header has the name or address that is checked.
+        """
         protocol = PROTOCOLS[type]
         threshold = config.number("FailureThreshold", 3)
         port = config.number("Port", None)

@@ -1,4 +1,4 @@
-"""Reads the files of an export in the forms in which they are saved, and refuses them if a page is missing."""
+"""Reads the files of an export, whether they have whole responses or only list elements. Refuses missing pages."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ RecordId = tuple[str, ...]
 
 
 class Position(NamedTuple):
-    """A place in the list of a zone: `offset` record sets after `start`."""
+    """A position in the list of a zone's record sets: `offset` record sets after `start`."""
 
     start: RecordId
     offset: int = 0
@@ -104,7 +104,7 @@ def _pages_of(file: ExportFile, conversion: Conversion) -> Iterator[Page]:
 
 
 def _as_response(file: ExportFile, elements: Sequence[Json]) -> Json:
-    """A response for elements of a list that were saved without it."""
+    """Wraps list elements that were saved without their response in a made-up response."""
     lists = [ELEMENT_KEYS[key] for element in elements for key in element if key in ELEMENT_KEYS]
     if not lists:
         raise refused(file, "not a response of list-resource-record-sets", f"export it with {EXPORT_RECORDS}")
@@ -143,7 +143,7 @@ def _created_record_sets(batch: Settings, conversion: Conversion) -> list[Settin
 def _require_record_pages(pages: Sequence[Page], conversion: Conversion) -> None:
     """Refuses the record sets if a page is missing.
 
-    The API names the first record set of the next page. The tokens of the command line only count record sets. They
+    The API names the first record set of the next page. The tokens of the AWS CLI only count record sets. So they
     do not show a gap before a page whose beginning is unknown, such as the last page.
     """
     record_ids = {_id_of(entry) for page in pages for entry in page.entries}

@@ -1,4 +1,4 @@
-"""Reads record sets, and follows the aliases of a name to a tree."""
+"""Reads record sets, and builds a tree for each name by following its aliases."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ AWS_TTL = 60
 
 MAX_ALIASES_IN_A_ROW = 30
 MAX_TREE_SIZE = 2_000
-"""Record sets that one name leads to. One that is reached in several ways counts each time."""
+"""The most record sets that one name may lead to. A record set that is reached in several ways counts each time."""
 
 MAX_BIAS = 99
 
@@ -52,8 +52,8 @@ Key = tuple[str, str]
 class Member:
     """One record set. It has `values`, or else it is an alias for the record sets in `target`.
 
-    `place` says for which clients it is; None stands for all that have no record set of their own. Members with a lower
-    `rank` are used first: the primary of a failover, and those with a weight above 0.
+    `place` says which clients get it; None stands for all clients that have no record set of their own. Members with a
+    lower `rank` are used first: a primary before its secondary, and a weight above 0 before the weight 0.
     """
 
     values: tuple[str, ...] = ()
@@ -69,7 +69,10 @@ class Member:
 
 @dataclass(frozen=True, slots=True)
 class Choice:
-    """The record sets of one name and type, among which a routing policy chooses. The simple policy is empty."""
+    """The record sets of one name and type, among which a routing policy chooses.
+
+    `policy` is empty for simple routing.
+    """
 
     name: str
     policy: str
@@ -136,7 +139,7 @@ class RecordSets:
                 yield key, entry
 
     def _add_zones(self, keyed_pages: Sequence[tuple[Page, list[tuple[Key, Settings]]]]) -> None:
-        """Adds a zone for each SOA record. Without any and without --zone, the topmost NS records mark the zone."""
+        """Adds a zone for each SOA record. With no SOA record and no --zone, the topmost NS records mark the zone."""
         soa_records: dict[str, object] = {}
         for page, keyed_entries in keyed_pages:
             for (name, type), entry in keyed_entries:
@@ -197,7 +200,10 @@ class RecordSets:
         return Choice(name, policy, tuple(member for member in members if member))
 
     def _usable_member(self, entry: Settings, policy: str, walk: _Walk) -> Member | None:
-        """A record set. It is listed and left out if it cannot be converted, unless its name has no others."""
+        """Converts a record set. If that fails, lists the record set and returns None.
+
+        The error is raised instead if this is the only record set of its name, or if the tree has become too large.
+        """
         depth = len(walk.path)
         try:
             return _routed(self._member(entry, walk), entry, policy, self._collections)
@@ -312,7 +318,7 @@ def _routed(member: Member, entry: Settings, policy: str, collections: Collectio
             return replace(member, place=_site(entry.child(policy)))
         case "MultiValueAnswer":
             if not entry.flag("MultiValueAnswer") or not member.values or member.is_flattened:
-                raise Unusable(f"{entry.label} is among multivalue answers, but is none")
+                raise Unusable(f"{entry.label} is among multivalue answers, but is not a multivalue answer")
     return member
 
 

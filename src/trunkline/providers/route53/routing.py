@@ -38,7 +38,7 @@ class Router:
     conversion: Conversion
 
     def outcomes_by_line(self, tree: Choice) -> dict[str, Outcome]:
-        """What the clients on each line get. There always is the line default."""
+        """What the clients on each line get. The result always includes the line `default`."""
         if not tree.members:
             raise Unusable("none of them can be converted")
         places = dict.fromkeys(member.place for member in tree.all_members())
@@ -49,7 +49,9 @@ class Router:
             by_area = self._by_area(tree, used_lines, containing)
             label = containing[0].name
             if len({outcome.rule for outcome in by_area.values()}) > 1:
-                difference = f"the answer for the CIDR location {label} also depends on the country, but no longer does"
+                difference = (
+                    f"the answer for the CIDR location {label} also depends on the country, but not after the import"
+                )
                 self.conversion.differs(self.name, difference, "put the pools of its country on its line")
             outcomes[self.conversion.line(label, map(str, networks))] = by_area[DEFAULT]
         return outcomes
@@ -62,7 +64,7 @@ class Router:
         return outcomes
 
     def _outcome(self, choice: Choice, client: Client) -> Outcome:
-        """What a client gets: the best rank with a healthy record set. If no rank has one, all count as healthy."""
+        """What a client gets: the best rank with a healthy record set. If none is healthy, all count as healthy."""
         self._list_differences(choice)
         tiers = [
             [(member.weight, self._member_outcome(member, client)) for member in tier]
@@ -80,8 +82,8 @@ class Router:
     def _member_outcome(self, member: Member, client: Client) -> Outcome:
         """What a client gets from one record set.
 
-        An alias is healthy while its own check is. If it evaluates its target, something in the target must be healthy
-        too. Whenever the alias is chosen, the target answers by its own rules.
+        An alias is healthy while its own check is healthy. If the alias evaluates its target, something in the target
+        must be healthy too. Whenever the alias is chosen, the target answers by its own rules.
         """
         if member.target is None:
             answer = Answer(member.values, UP, member.is_flattened)

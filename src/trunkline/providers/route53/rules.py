@@ -64,7 +64,10 @@ class Outcome(NamedTuple):
 
     @property
     def rule(self) -> Rule:
-        """Both in one rule. The health of a single answer does not matter, because it is its own last resort."""
+        """`healthy` and `last_resort` combined into one rule.
+
+        The health of a single answer does not matter, because that answer is also the last resort.
+        """
         is_single = isinstance(self.healthy, Answer) and as_if_up(self.healthy) == self.last_resort
         if is_single:
             return self.last_resort
@@ -72,7 +75,7 @@ class Outcome(NamedTuple):
 
 
 def first(rules: Iterable[Rule | None]) -> Rule | None:
-    """The first of the rules that does not fail. Those after one that never fails are dropped."""
+    """The first of the rules that does not fail. Rules after a rule that never fails are dropped."""
     members: dict[Rule, None] = {}
     candidates = (member for rule in rules for member in chain_of(rule))
     for member in candidates:
