@@ -1,4 +1,4 @@
-"""Resolves domain names to all their addresses, each in a thread of its own, so that a slow name delays no others.
+"""Resolves domain names to all their addresses. Each lookup has its own thread, so a slow name delays no others.
 
 getaddrinfo() can block for half a minute if the DNS servers of a name do not respond. The event loop would call it in
 its shared thread pool, where a few such names would block all others, and would wait for these threads at exit.
@@ -96,10 +96,10 @@ def all_addresses(name: str, family: socket.AddressFamily) -> Addresses:
 
 
 class Unanswered:
-    """Keeps the names whose lookups got no response, until a later lookup gets one.
+    """Keeps the names whose lookups got no response, until a later lookup of any name gets a response.
 
-    `since` is when the first of these lookups began; None if there are none. All times are the start of a lookup, from
-    one monotonic clock.
+    `since` is when the earliest unanswered lookup began; None if no lookup is unanswered. Every time in this class is
+    the start of a lookup, read from the same monotonic clock.
     """
 
     def __init__(self) -> None:
@@ -183,8 +183,8 @@ class Resolver:
 
         While the resolver does not respond, the last known addresses are returned, so that health checks continue.
 
-        Raises socket.gaierror. If the caller's time limit cancels this, the CancelledError has a cause: BadReply if the
-        DNS servers of the name do not respond, or CannotProbe if the resolver does not.
+        Raises socket.gaierror. If the caller's time limit cancels the call, the CancelledError has a cause: BadReply if
+        the DNS servers of the name do not respond, or CannotProbe if the resolver does not respond.
         """
         lookup = self._lookups.get((name, family))
         if lookup:
@@ -210,8 +210,8 @@ class Resolver:
     async def _wait(self, lookup: _Lookup) -> Addresses | Exception | None:
         """Waits for the result of a lookup.
 
-        If the name has last known addresses, this returns None as soon as the lookup is slow, so that they are used.
-        But if the resolver is known to work, there is no reason to use them, and this keeps waiting.
+        Returns None early if the lookup is slow, the resolver is not known to work, and the name has last known
+        addresses. The caller then uses those addresses.
         """
         if lookup.key in self._last_addresses and not lookup.others_resolved:
             elapsed = monotonic() - lookup.begun if lookup.begun else 0
@@ -311,10 +311,10 @@ class Resolver:
             self.unanswered.remove(lookup.name)
 
     def _note_resolved(self, begun: float) -> None:
-        """Called when a lookup that began at `begun` has succeeded. Sets `others_resolved` in the running lookups that
-        began shortly before it.
+        """Called when a lookup that began at `begun` has succeeded.
 
-        Lookups that began while the resolver did not respond are not marked, because their queries were lost.
+        Sets `others_resolved` in the running lookups that began shortly before `begun`. Lookups that began while the
+        resolver did not respond are not marked, because their queries were lost.
         """
         if self.unanswered.since is not None and begun > self.unanswered.since:
             self._last_outage = self.unanswered.since, begun

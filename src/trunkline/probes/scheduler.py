@@ -63,7 +63,7 @@ class _Check:
     """The check that is running now, if any."""
     removed: bool = False
     load: str | None = None
-    """The load that the server has stated last."""
+    """The most recent load that the server has reported."""
 
 
 class CheckScheduler:
@@ -96,7 +96,7 @@ class CheckScheduler:
         self._planned_at = 0.0
         self._tallies: dict[tuple[Task, str], Tally] = {}  # by task and endpoint
         self._remembered: set[tuple[Task, str]] = set()
-        """Tasks whose state is from an earlier process, or from before this one was suspended, by task and endpoint."""
+        """The keys of `_tallies` whose state is from an earlier process, or from before this process was suspended."""
         self._unable: dict[Task, str] = {}
 
     @property
@@ -136,7 +136,7 @@ class CheckScheduler:
 
     @asynccontextmanager
     async def running(self) -> AsyncIterator[None]:
-        """Runs checks for the time of the context. An internal error in the scheduler is raised here."""
+        """Runs checks while the context is open. The context raises any internal error of the scheduler."""
         async with asyncio.TaskGroup() as self._group:
             try:
                 yield
@@ -160,7 +160,7 @@ class CheckScheduler:
         if in_place_of is None:  # remove loaded states of tasks that no longer exist
             needed = {(task, assignment.endpoint) for task, assignment in assignments.items()}
             self._tallies = {key: tally for key, tally in self._tallies.items() if key in needed}
-        now = time.monotonic()  # the same for all, so that every task is checked once before any is checked again
+        now = time.monotonic()  # one time for all tasks, so that each is checked once before any is checked again
         turn = Turn.REPEATS if in_place_of is None else Turn.NEW
         for task, assignment in assignments.items():
             if task not in self._assigned:
@@ -181,7 +181,7 @@ class CheckScheduler:
                 self._plan_start(self._queue.next_due)
 
     def _predecessors(self, assignments: Mapping[Task, Assignment], replaced: Collection[Task]) -> dict[Task, Task]:
-        """The existing task whose state each new task takes over; see health.observation.predecessors."""
+        """Maps new tasks to the existing tasks whose state they take over; see health.observation.predecessors."""
         new = {task: assignment.request(task) for task, assignment in assignments.items() if task not in self._assigned}
         existing = ((task, check.assignment.request(task)) for task, check in self._assigned.items())
         deleted = [task for task in replaced if task not in assignments]
@@ -234,7 +234,7 @@ class CheckScheduler:
     def _start(self) -> None:
         """Starts one check in each iteration of the event loop, and a few more if the iteration took long.
 
-        If hundreds started at the same time, each would wait for the others, and its server would seem to be slow.
+        If hundreds of checks started at once, each would wait for the others, and its server would seem to be slow.
         """
         now = time.monotonic()
         iteration_seconds = now - max(self._planned_at, self._starts_at)
@@ -281,7 +281,8 @@ class CheckScheduler:
             checked = time.time()
             latency = observation.latency
             tally = tally.add(observation, rules, checked)
-            if tally.failures != 1:  # a busy server may miss one check, and its figure matters most then
+            # After one failure the previous load is kept: a busy server may miss a check just when its load matters.
+            if tally.failures != 1:
                 check.load = observation.load
             self._unable.pop(task, None)
         except CannotProbe as error:

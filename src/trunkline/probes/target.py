@@ -38,7 +38,7 @@ class Target:
     source: str | None = None
     """The local address that packets are sent from; None lets the system select it."""
     chosen: str | None = None
-    """The IP address of the endpoint to connect to; None means its first address."""
+    """Which of the endpoint's IP addresses to connect to; None means the first."""
 
     @property
     def is_name(self) -> bool:
@@ -82,8 +82,10 @@ async def try_in_turn(
     delay: float,
     discard: Callable[[Result], object] = lambda result: None,
 ) -> dict[str, Result | None]:
-    """Tries the addresses until the result of one `works`. Returns the result for each address that was tried, or None
-    for an attempt that had not finished. A result that works comes last.
+    """Tries the addresses until `works` accepts a result.
+
+    Returns the result for each address that was tried, or None for an attempt that had not finished. The accepted
+    result, if any, is the last entry.
 
     The next attempt begins when an attempt has failed, or after `delay` seconds. Earlier attempts continue meanwhile.
     `attempt` is called with the address and the seconds since the first attempt began, not counting time in which this

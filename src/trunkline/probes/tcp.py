@@ -19,7 +19,7 @@ CLOSE_TIMEOUT = 1.0
 async def converse(request: TcpRequest, target: Target, limit: TimeLimit, seconds: float) -> TcpReply:
     """The reply, or the part of it that has arrived within the `limit`, which is `seconds` long.
 
-    Raises TimeoutError if there is no connection in time, and OSError if it fails before any data arrive.
+    Raises TimeoutError if there is no connection in time, and OSError if the connection fails before any data arrive.
     """
     has_conversation = request.send or request.read or request.quit or request.tls
     if not has_conversation:
@@ -44,7 +44,7 @@ async def converse(request: TcpRequest, target: Target, limit: TimeLimit, second
 
 
 class _Conversation:
-    """The state of one check. `connection` is None until it is open."""
+    """The state of one check. `connection` is None until `open` has connected."""
 
     def __init__(self, request: TcpRequest) -> None:
         self.connection: Connection | None = None
@@ -88,8 +88,8 @@ class _Conversation:
         """
         assert self.connection
         request = self._request
-        is_unanswered = bool(request.send) and not request.read
-        if not (request.quit or is_unanswered):
+        sends_without_reading = bool(request.send) and not request.read
+        if not (request.quit or sends_without_reading):
             return
         self.connection.write(request.quit)
         with suppress(OSError):  # includes TimeoutError

@@ -63,7 +63,7 @@ class TimeLimit:
         lateness = now - self._ends
         if lateness <= self._part_seconds / 2:
             self._parts_left -= 1
-            now = self._ends
+            now = self._ends  # the next part begins at the planned time, so that small delays do not add up
         else:
             self.lost += lateness
             self._repeats_left -= 1

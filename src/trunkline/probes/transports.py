@@ -82,8 +82,8 @@ def _open(family: socket.AddressFamily) -> socket.socket:
 class _Ping:
     """The packets of one check.
 
-    `sent_at` has the time at which each packet was sent, and `round_trips` the seconds until its reply arrived, both by
-    sequence number. `error` is the last error that occurred in sending or receiving.
+    `sent_at` has the time at which each packet was sent. `round_trips` has the seconds until its reply arrived. The key
+    of both is the sequence number. `error` is the last error that occurred in sending or receiving.
     """
 
     icmp: socket.socket
@@ -133,7 +133,7 @@ class _Ping:
 def _echo_request(family: socket.AddressFamily, number: int, token: bytes) -> bytes:
     """An ICMP packet: type, code, checksum, identifier, sequence number, and the token as payload.
 
-    The identifier is zero, unless the kernel sets it: replies are recognized by the token.
+    The identifier is zero, unless the kernel sets it. It is not needed, because replies are recognized by the token.
     """
     code = checksum = identifier = 0
     packet = struct.pack("!BBHHH", _ECHO_REQUEST_TYPE[family], code, checksum, identifier, number) + token
@@ -151,8 +151,10 @@ def _checksum(packet: bytes) -> int:
 
 
 async def exchange(payload: bytes, target: Target, seconds: float) -> UdpReply:
-    """Returns the first datagram that the server sends back. If none arrives within `seconds`, the payload is None;
-    the monitor decides whether that is a failure.
+    """Returns the first datagram that the server sends back.
+
+    If no datagram arrives within `seconds`, the payload of the result is None. The monitor decides whether that is a
+    failure.
 
     Raises OSError if the datagram is refused (ICMP) or cannot be sent, TimeoutError if the endpoint's name is not
     resolved in time.

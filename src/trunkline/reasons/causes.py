@@ -11,9 +11,10 @@ DEAD_ENDS = frozenset({"cname_to_missing_name", "cname_to_name_without_address"}
 
 
 def causes_in(reason: Reason, *, is_cause: bool = False) -> Iterator[Reason | str]:
-    """The root causes of a reason: the innermost reasons that are reached through parameters named `cause`. Where no
-    such parameter leads to an innermost reason, only the code of that reason is yielded, or the whole reason if it is
-    plain text.
+    """The root causes of a reason, which are its innermost reasons.
+
+    An innermost reason is yielded whole if a parameter named `cause` leads to it, or if it is plain text. Of any other
+    innermost reason, only the code is yielded.
 
     The reasons in between, such as the pool that a failed address takes down, are left out, because they differ between
     access domains that have the same root cause. `is_cause` is for the recursion: it says that a parameter `cause` has

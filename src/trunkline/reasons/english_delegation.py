@@ -1,4 +1,4 @@
-"""English templates for the check of a zone's delegation, and for its watch."""
+"""English templates for checking a zone's delegation, and for watching it over time."""
 
 DELEGATION = {
     "delegation_complete": "the parent delegates to {names:, }, and each answers authoritatively",

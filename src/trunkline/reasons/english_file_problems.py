@@ -88,7 +88,8 @@ FILE_PROBLEMS: Mapping[str, str] = {
     "import_route53": "export the zone with aws route53 list-resource-record-sets, and convert it with trunkline "
     "import route53",
     "proxy_in_comment": "Cloudflare's proxy is on for the {type} record of {name}, which is only a comment: clients "
-    "will get the address of the server itself | check that it may be public and accepts them, then delete the comment",
+    "will get the address of the server itself | check that the server may be public and accepts clients, then "
+    "delete the comment",
     "text_ends_at_semicolon": "the text ends with {given}, because a comment begins at the ; | if the rest belongs to "
     "the text, put the whole text in double quotes",
     "record_skipped": "{type} is skipped: {cause}",

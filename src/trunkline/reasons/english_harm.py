@@ -1,4 +1,4 @@
-"""English templates for the names that a change takes off the air."""
+"""English templates for the names that stop resolving, or lose their last working server, because of a change."""
 
 _SCOPE = "[ (only {types:, })][ for {lines:, }][ and {more} more lines]"
 _OF_ONE = _SCOPE + "[; it gets {rate} queries/s][; it gets at least {least_rate} queries/s]"

@@ -57,7 +57,7 @@ MOVES: Mapping[str, str] = {
     "move_wait_for_keys": "wait until {at} before you change the NS records: until then caches may have DNSKEY or DS "
     "records of only one provider",
     "move_wait_without_ds": "wait until {at} before you change the NS records, and add no DS record: until then caches "
-    "may have a deleted one",
+    "may have a deleted DS record",
     "move_change_ns": "have the registrar delegate the zone to {names:, } alone; then put the same NS records into the "
     "zone at the old name servers, if you can, and keep these servers running",
     "move_wait_for_old": "wait until {at}, and keep the zone at both providers: until then resolvers may query the old "

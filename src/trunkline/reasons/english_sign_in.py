@@ -28,7 +28,7 @@ SIGN_IN: Mapping[str, str] = {
     "{status}) | try again later, or use a token; an admin can check the provider and `sign_in.issuer`",
     "provider_other_issuer": "the identity provider calls itself {other}, not {issuer} | an admin can correct "
     "`sign_in.issuer`; a slash at the end counts",
-    "provider_bad_endpoint": "{url} has no URL with https as {field} | correct the public URL in the settings of the "
+    "provider_bad_endpoint": "{url} lists no https URL in {field} | correct the public URL in the settings of the "
     "identity provider",
     "provider_without_keys": "the identity provider lists no keys at {url} | give it a key for RS256 or ES256",
     "provider_refuses_client": "the identity provider refuses the client {client} | an admin can correct "

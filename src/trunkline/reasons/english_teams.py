@@ -24,7 +24,7 @@ TEAMS = {
     "team_name_with_wildcard": "{name} is a wildcard | leave out the *: a team owns everything below its names",
     "name_of_two_teams": "the team {team} lists {name} too | list each name in one team; a token can be in several",
     "shared_uses_team": "{document} belongs to the team {team}, so only objects and names of that team can use it "
-    '| give this one to {team} too, or share the other with `team: ""`',
+    '| give this object to {team} too, or share the object that it uses with `team: ""`',
     "team_uses_other_team": "{document} belongs to the team {other}, so the team {team} cannot use it "
     "| use an object of {team} or a shared one",
     "shared_monitor_with_secret": "the shared monitor {name} would send its credentials to a server of the team {team} "

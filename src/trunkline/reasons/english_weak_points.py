@@ -28,7 +28,7 @@ WEAK_POINTS = {
     "kind of failure, such as `trunkline simulate --pairs --only server`",
     "overload_without_queries": "overloads are unknown, because no queries were counted in the last minute",
     "overload_without_capacity": "overloads are unknown, because no address of a queried name has a capacity",
-    "paths_of_fastest": "the policy fastest leaves a server that a line's locations cannot reach; the queries that "
+    "paths_of_fastest": "the policy fastest avoids a server that a line's locations cannot reach; the queries that "
     "this moves are not counted",
     "new_weak_point": "new weak point[ of {name}][ and {more:,} more]: if {failure} fails, {effect}",
     "more_weak_points": "{count:,} more new weak points | after the change, `trunkline simulate --each` lists all",

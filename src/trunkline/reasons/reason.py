@@ -109,7 +109,7 @@ class Form(NamedTuple):
     styles: Mapping[str, str]
     """What follows the colon of each parameter in the template, such as `,` for `{count:,}`."""
     arguments: tuple[str, ...]
-    """The parameters that are arguments of commands. There, the texts refer to the parameter NAME as `quoted_NAME`."""
+    """The parameters that are arguments of commands. In a command, the parameter NAME is written as `quoted_NAME`."""
 
 
 @cache

@@ -26,7 +26,7 @@ CHECK_INTERVAL = 1.0
 """Seconds between checks."""
 
 RELOAD_AFTER = 5.0
-"""Seconds for which two nodes may answer differently from the same revision, because health reports take time."""
+"""Seconds for which two nodes with the same revision may give different answers, because health reports take time."""
 
 ALERT_AFTER = 12.0
 """Seconds of different answers after which an alert is sent. By then the differing node has tried a reload."""
@@ -158,7 +158,7 @@ class ClusterWatch:
                 await remove(self._members, member.name, Principal(SYSTEM_USER, Role.ADMIN))
 
     def _differs(self, own_status: Member, other: Member) -> bool:
-        """Whether another node answers differently from the same revision. Empty digests are not compared.
+        """Whether another node has the same revision but gives different answers. Empty digests are not compared.
 
         The other node's digest is up to a heartbeat old, and a flapping server may have changed the answers since then.
         So that digest is compared with all recent digests of this node. A false alarm is costly: it makes a node copy

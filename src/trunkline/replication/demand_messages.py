@@ -22,8 +22,11 @@ from trunkline.node.query_sum import MAX_READING_INTERVAL, Reading
 from trunkline.runtime.threads import is_set_within
 
 MIN_AGE_DIFFERENCE = 1.0
-"""A reading is newer than another node's if it is this many seconds younger. Ages are only as exact as messages are
-fast, and a node takes a reading at most every two seconds."""
+"""A reading counts as newer than the one that another node has only if it is more than this many seconds younger.
+
+The margin is needed because the delay of a message makes ages inexact. It hides no reading, because a node takes a
+reading at most every two seconds.
+"""
 
 Amount = Annotated[float, Field(ge=0, le=1e15, allow_inf_nan=False)]
 Number = Annotated[int, Field(ge=0, le=10**15)]
@@ -55,8 +58,10 @@ class SentDemand:
 
 @dataclass(frozen=True, slots=True)
 class SentReading:
-    """The queries that a node has counted for `seconds`, until `age` seconds ago. Its next reading is due `interval`
-    seconds later. `number` identifies the reading."""
+    """The queries that a node has counted in a period that lasted `seconds` and ended `age` seconds ago.
+
+    The node's next reading is due `interval` seconds after this one. `number` identifies the reading.
+    """
 
     node: str
     number: int

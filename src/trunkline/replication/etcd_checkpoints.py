@@ -30,7 +30,7 @@ MAX_DELETED_AT_ONCE = 100
 """The most writes that one request deletes. Deleting thousands would exceed the time limit of the request."""
 
 MAX_SCANNED_AT_ONCE = 10
-"""The most keys that one request reads in the search for orphaned parts. They are few, because each value may be
+"""The most keys that one request reads in the search for orphaned parts. The limit is low, because each value may be
 large."""
 
 

@@ -124,8 +124,11 @@ class EtcdClient:
         return ranges_in(response), int(response["header"]["revision"])
 
     async def transact(self, transaction: Transaction) -> Result:
-        """Sends a transaction. After Unreachable, it may have been committed, or may be committed later; see
-        `EtcdValues.commit`."""
+        """Sends a transaction.
+
+        If this raises Unreachable, the transaction may have been committed anyway, or may be committed later; see
+        `EtcdValues.commit`.
+        """
         response = await self._request("/v3/kv/txn", transaction.body())
         return transaction.result(response)
 
@@ -172,7 +175,7 @@ class EtcdClient:
         return True
 
     async def _status(self) -> Any:
-        """The status of a member; empty if it is refused. Some versions of etcd show it only to the role root."""
+        """The status of a member; empty if etcd refuses it. Some versions show the status only to the role root."""
         try:
             return await self._request("/v3/maintenance/status", {})
         except EtcdRefusal:

@@ -139,8 +139,8 @@ class EtcdLog:
             raise Conflict(Reason("etcd_is_older", revision=after, found=head.revision))
         if head.revision == after:
             return Writes(())
-        # The first item is the write that the copy ends with, unless etcd has deleted it. It must match the copy's
-        # write.
+        # Unless etcd has deleted it, the first item is the write of revision `after`. It must be the same as the last
+        # write of the local copy.
         if after and items and _revision_of(items[0]) == after:
             last_copied = items.pop(0)
             if last_copied.value != self._last_value:  # parsing a large write again would be slow

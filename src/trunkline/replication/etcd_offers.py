@@ -26,8 +26,8 @@ MAX_OFFER_BYTES = 100_000
 """Larger requests are stored in parts: together with a write they would exceed the limit of etcd."""
 
 MAX_EARLY_EDITS = 10
-"""A request with at most this many edits is offered at its first attempt. A larger one is offered only after an attempt
-has failed."""
+"""A request with at most this many edits is offered at its first attempt. A larger request is offered only after an
+attempt has failed."""
 
 MAX_OFFERS_PER_WRITE = 10
 """The most requests that a node executes for others after a write of its own."""
@@ -77,8 +77,10 @@ class EtcdOffers:
         return Offer(request.token, await self._values.stored(value, MAX_OFFER_BYTES))
 
     def placing(self, offer: Offer) -> Transaction | None:
-        """The transaction that stores an offer; None if there is no lease. The transaction stores nothing if the write
-        has been made, because a duplicate of it may reach etcd late."""
+        """The transaction that stores an offer; None if there is no lease.
+
+        A duplicate of the transaction may reach etcd late. So it stores nothing if the offered write has been made.
+        """
         if not self._lease:
             return None
         etcd_key = self.etcd_key(offer.key)

@@ -173,7 +173,7 @@ class Exchange:
         await asyncio.sleep(REPORT_INTERVAL)
 
     async def _send_demand(self, restarted: bool) -> None:
-        """Sends each reading of this node, and each agreed demand that did not come from the other node."""
+        """Sends each of this node's own readings, and each agreed demand that did not come from the other node."""
         await self._has_demand_feature.wait()
         if restarted:
             self._sent_reading = None

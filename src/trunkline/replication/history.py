@@ -1,4 +1,4 @@
-"""What a primary does for its replicas: it reads documents and writes from its store, and makes their writes."""
+"""What a primary does for its replicas: it sends them its documents and past writes, and executes their writes."""
 
 from __future__ import annotations
 
@@ -33,14 +33,14 @@ MAX_RESPONSE_BYTES = 2_000_000
 """The maximum total size of the documents in one response with writes."""
 
 DIFF_COST_BYTES = 200_000
-"""Each diff counts as this many bytes plus its length towards MAX_RESPONSE_BYTES. A diff is short, but computing the
+"""Towards MAX_RESPONSE_BYTES, each diff counts as its length plus this many bytes. A diff is short, but computing the
 digest of its whole object takes time."""
 
 MAX_CHANGES = 2000
 """The most changed objects in one response of `earlier_writes`."""
 
 MAX_KEYS = 2000
-"""The most idempotency keys in one response with documents or writes."""
+"""The most idempotency keys in a response that has documents or writes."""
 
 MAX_IDLE_KEYS = 20
 """The most idempotency keys in one response without writes."""
@@ -124,7 +124,7 @@ async def promotions(store: Store) -> tuple[Write, ...]:
 
 
 def older_source(source_revision: Revision, replica_revision: Revision) -> Conflict:
-    """The error for a replica that follows a node with an earlier revision than its own."""
+    """The error for a replica that has a later revision than the node that it follows."""
     return Conflict(Reason("source_is_older", found=source_revision, revision=replica_revision))
 
 

@@ -194,7 +194,7 @@ class LocalCopy:
         self.lacks_history.set()
 
     async def extend_history(self, source: Source) -> None:
-        """Copies some of the writes that precede the local history. Clears `lacks_history` if there are none."""
+        """Copies some of the writes that precede the local history. Clears `lacks_history` if the source has none."""
         try:
             await self._prepend_writes(source, diffs=True)
         except DiffMismatch:

@@ -275,8 +275,10 @@ class Members:
         return True
 
     def _is_held(self, revision: int, lagging: Iterable[Member]) -> bool:
-        """Whether the rollout is held at a lagging node. False if this node has not got the revision and cannot
-        know."""
+        """Whether the rollout is held at a lagging node.
+
+        False if this node has not received the revision yet, because then it cannot know.
+        """
         if self.node.config.revision < revision or self.node.staged.is_urgent(revision):
             return False
         return any(member.rollout is RolloutState.HELD and member.revision >= revision for member in lagging)
