@@ -38,7 +38,8 @@ class ExpectedTask:
     request: object = None
     """What the check sends, and to which endpoint. Tasks with equal requests have the same results."""
     keeps_tie: bool = False
-    """Whether a tie leaves the verdict unchanged. In a tie, `failure_rate` is 50 and half of the locations fail."""
+    """Whether a tie leaves the verdict unchanged. In a tie, `failure_rate` is 50 and exactly half of the locations see
+    a failure."""
     by_line: LineRules | None = None
     """How the locations on each line judge the task; None if all locations together decide for all clients."""
 

@@ -69,8 +69,7 @@ class Observation:
 class Report:
     """The current result of one task at one location. It expires if the location stops reporting.
 
-    `place` is the name of the location.
-    Times are in seconds since the epoch.
+    `place` is the name of the location. Times are in seconds since the epoch.
     """
 
     task: Task

@@ -1,7 +1,7 @@
 """The demand from which all nodes compute the shares of spill-over.
 
-One node decides it. Every node keeps the highest version that it learns, so nodes that can reach each other end with
-the same demand, whichever of them decided it and whatever their clocks say.
+One node decides the demand. Every node keeps the highest version that it has seen. So nodes that can reach each other
+end up with the same demand, no matter which node decided it or what their clocks say.
 """
 
 from __future__ import annotations
@@ -15,8 +15,11 @@ from trunkline.health.demand import NO_DEMAND, Demand
 
 
 class Version(NamedTuple):
-    """Orders decisions. The `step` of a decision is one more than that of the newest decision that its node knew. The
-    random `tiebreak` orders decisions that nodes made without knowing of each other."""
+    """The version of a decision, by which decisions are ordered.
+
+    `step` is one more than the highest step that the deciding node knew. The random `tiebreak` orders decisions with
+    the same step, which nodes made without knowing of each other's decision.
+    """
 
     step: int
     tiebreak: int
@@ -41,7 +44,7 @@ class Agreement:
         self._on_change = on_change
 
     def decide(self, demand: Demand) -> None:
-        """Makes a decision of this node the newest."""
+        """Records a demand that this node has decided, as the newest version."""
         version = Version(self.newest.version.step + 1, secrets.randbits(48))
         self.take(AgreedDemand(version, demand))
 

@@ -32,8 +32,8 @@ ALL_NODES = "all"
 """Replaces the node's name in an alert about a problem that several nodes share. Only one node sends such an alert."""
 
 SHARED_PROBLEM_SPREAD = 10.0
-"""Seconds within which all nodes notice a shared problem. So the former sender's alert about the same problem may be
-this much older than the alert that this node has kept."""
+"""Seconds within which all nodes notice a shared problem. So the alert that this node holds may be this much newer than
+the alert that the former sender has already sent about the same problem."""
 
 AlertId = tuple[float, str, str, str]
 """Identifies an alert before it has a number in the log: time, kind, key and event."""
@@ -123,7 +123,7 @@ def _id(alert: Alert) -> AlertId:
 def _not_reached(
     alert: Alert, delivered: Mapping[tuple[int, str], set[str]], groups: Mapping[str, ContactGroup]
 ) -> list[ContactGroup]:
-    """The groups of an alert, with only the channels that it was not delivered to.
+    """The contact groups of an alert, each reduced to the channels that have not received the alert.
 
     `delivered` has the titles of the channels that were reached, by alert number and group.
     """

@@ -23,7 +23,7 @@ from trunkline.snapshot.server_problems import critical_addresses
 def live_situation(
     publisher: Publisher, health: HealthState, hosts: HostLookups, queries: QuerySum, overload: OverloadWatch
 ) -> Situation:
-    """A situation whose functions read these parts each time that they are called."""
+    """A Situation whose functions read the current state of these parts of the node on every call."""
 
     def effects(addresses: Collection[str]) -> Mapping[str, Reason]:
         published = publisher.published

@@ -1,4 +1,4 @@
-"""Counts changes, remembers which documents they affected, and wakes the tasks that wait for them."""
+"""Counts changes, remembers which documents they affected, and wakes the tasks that wait for a change."""
 
 from __future__ import annotations
 

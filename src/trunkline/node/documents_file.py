@@ -1,4 +1,4 @@
-"""Saves all documents in a journal next to the snapshot. A node uses them when it cannot read its store.
+"""Saves all documents in a journal next to the snapshot. A node uses the journal when it cannot read its store.
 
 Each write of the store appends a group of rows, which ends with the write's revision. A change of a large document is
 saved as a row of the kind REPLACED, which has only the replacements in the document's text.
@@ -72,7 +72,8 @@ class DocumentsFile:
             self._is_outdated = False
         self._problems.clear(PROBLEM)
         async for written in store.watch(revision):
-            # A small write is appended at once, while the store still has it in memory. Later it would be read again.
+            # A small write is appended at once, while the store still has it in memory. After a delay, the store would
+            # have to read it again.
             run = asyncio.to_thread if len(written.changes) <= MAX_OBJECTS_IN_LOOP else in_background
             await run(self._append, written)
             del written  # frees a write that may be large, instead of keeping it until the next one arrives
@@ -84,8 +85,11 @@ class DocumentsFile:
         self._journal.append((_row(change, written.revision) for change in written.changes), written.revision)
 
     def complete(self, config: Config) -> None:
-        """Saves `config` if the file has an older revision. That happens when the store fails before `follow` has read
-        the last writes. Those writes were acknowledged, and `config` may be their only copy."""
+        """Saves `config` if the file has an older revision.
+
+        The file is behind if the store fails before `follow` has read the last writes. Those writes were acknowledged,
+        and `config` may be their only copy.
+        """
         if (self._journal.last() or 0) >= config.revision:
             return
         rows = ((*key, config.revisions[key], stored_body_of(document)) for key, document in config.documents.items())

@@ -1,4 +1,7 @@
-"""What the engine answers with, and what an update has changed. `Publisher` makes both; all other parts read them."""
+"""The state from which the engine answers, and what an update has changed.
+
+`Publisher` creates both. All other parts of the node only read them.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +22,7 @@ from trunkline.steering.brake import Frozen
 
 @dataclass(frozen=True)
 class EngineState:
-    """What the engine answers with, and what it follows from.
+    """The compiled answers that the engine serves, and the inputs from which they were compiled.
 
     `availability` is what answers use. `current` is what they would use without the brake. The two differ only while
     the brake holds addresses; `held` then has the published statuses of these addresses.

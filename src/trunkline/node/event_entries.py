@@ -22,8 +22,8 @@ from trunkline.results.logs import DeliveryResult
 from trunkline.store.contract import ALERT, DELIVERY, STATUS, SWITCH, LogEntry
 
 MAX_WAITING_PUBLICATIONS = 1000
-"""The maximum number of publications in the queue. Above it, the oldest publications are merged: the last status of
-each subject and the alerts are kept, but only the changed answers of the later publication."""
+"""The maximum number of publications in the queue. Above it, the oldest publications are merged. A merge keeps the
+alerts and the last status of each subject, but drops the changed answers of the earlier publication."""
 
 MAX_ROWS = 100_000
 """The maximum number of log entries in the queue. Above it, the oldest publications are merged in the same way."""
@@ -50,7 +50,7 @@ class PendingEvents:
         return len(self.statuses) + len(self.alerts) + len(self.switches)
 
     def joined(self, later: PendingEvents) -> PendingEvents:
-        """Combines these events with later ones. Only the later changed answers are kept."""
+        """Combines these events with `later` events. Of the changed answers, only those in `later` are kept."""
         alerts = (*self.alerts, *later.alerts)[-MAX_ALERTS:]
         return PendingEvents(later.at, self.statuses | later.statuses, alerts, later.switches)
 
@@ -98,8 +98,10 @@ class PendingQueue:
 
 
 def entries_of(publications: Sequence[PendingEvents], logged: Statuses) -> tuple[list[LogEntry], Statuses]:
-    """Returns the log entries to write, alerts first, and the statuses that these entries record. `logged` has the last
-    status of each subject that is already in the log."""
+    """Returns the log entries to write, alerts first, and the statuses that these entries record.
+
+    `logged` has, for each subject, the last status that is already in the log.
+    """
     entries = [alert_entry(alert) for events in publications for alert in events.alerts]
     written: Statuses = {}
     for events in publications:

@@ -106,7 +106,7 @@ class EventLog:
         self._due.set()
 
     def node_problem(self, problem: NodeProblem, exists: bool) -> None:
-        """Called when a problem of this node begins or ends. Sends an alert if it lasts."""
+        """Called when a problem of this node begins or ends. Sends an alert if the problem lasts."""
         self._node_alerts.take(problem, exists)
 
     async def keep(self, store: Store) -> None:
@@ -183,8 +183,10 @@ class EventLog:
         self._send(PendingEvents(now, alerts=[alert]))
 
     def _is_left_out(self, event: Event, problem: NodeProblem) -> bool:
-        """Whether to send no alert for this event, because another node sends an alert about its cause. If the alert
-        about a problem was left out, the alert about its end is left out too."""
+        """Whether to leave out the alert for this event, because another node sends an alert about its cause.
+
+        Problems whose alerts were left out are remembered, so that the alerts about their end are left out too.
+        """
         if event is Event.NODE_PROBLEM and problem.reason.codes & PRIMARY_GONE:
             self._left_out.add(problem.code)
             return True
@@ -196,7 +198,7 @@ class EventLog:
         """Compares the current statuses with those in the log. Sends alerts for what changed while the node was not
         running, and logs the current statuses.
 
-        The alerts are logged before the statuses. Otherwise they would be lost if the process ended in between.
+        The alerts are logged before the statuses. Otherwise the alerts would be lost if the process ended in between.
         """
         missed = self._statuses.missed(logged)
         alerts = await self._alerts_for(missed, self._situation, time.time())
@@ -231,14 +233,18 @@ class EventLog:
         return True
 
     def _delivery_entries(self, delivered: Iterable[tuple[float, DeliveryResult]]) -> Iterator[LogEntry]:
-        """The log entries for delivery results. The alerts that they refer to are already in the log, unless an alert
-        was dropped from the full queue; its results are then ignored."""
+        """The log entries for delivery results.
+
+        The alert that a result refers to is normally in the log already. If the alert was dropped from the full queue,
+        the result is ignored.
+        """
         for at, outcome in delivered:
             number = self._numbers.get(outcome.alert, outcome.alert)
             if number >= 0:  # temporary numbers are negative: such an alert was never logged
                 yield delivery_entry(at, outcome, number)
 
     def _remember_numbers(self, alerts: Iterable[Alert], numbers: Iterable[int]) -> None:
+        """Records the log numbers of these alerts. `numbers` is for all written entries, of which alerts come first."""
         self._numbers.update(zip((alert.number for alert in alerts), numbers, strict=False))
         while len(self._numbers) > MAX_ROWS:
             oldest = next(iter(self._numbers))

@@ -33,7 +33,7 @@ class _ChangedTasks(NamedTuple):
     """A change of the health tasks."""
 
     former: Mapping[Task, ExpectedTask] | None
-    """The tasks that are replaced; None if all tasks are."""
+    """The tasks that are replaced. None means that all tasks are replaced."""
     expected: Mapping[Task, ExpectedTask]
     """The new tasks on which reports are expected, from any location."""
     assignments: Mapping[Task, Assignment]
@@ -108,14 +108,16 @@ class HealthChecks:
         return self._assigned.resolutions if self._assigned else NOTHING_RESOLVED
 
     def assign(self, config: Config, resolutions: Resolutions = NOTHING_RESOLVED) -> None:
-        """Updates the checks to these documents and resolutions, and removes the reports on former tasks."""
+        """Makes the checks match these documents and resolutions, and removes the reports on former tasks."""
         basis = _Basis(config, resolutions)
         if not self._is_assigned(basis):
             self._use(basis, _compare(self._assigned, basis, self.location))
 
     async def assign_async(self, config: Config, resolutions: Resolutions = NOTHING_RESOLVED) -> None:
-        """Updates the checks to these documents and resolutions. If many documents have changed, they are compared in a
-        thread. Only one call may run at a time."""
+        """Makes the checks match these documents and resolutions. Only one call may run at a time.
+
+        If many documents have changed, they are compared in a thread.
+        """
         before = self._assigned
         after = _Basis(config, resolutions)
         if before is None or before.config is config:
@@ -126,7 +128,7 @@ class HealthChecks:
             self._use(after, tasks)
 
     def use_resolutions(self, resolutions: Resolutions) -> None:
-        """Updates the checks to other resolutions, with the same documents."""
+        """Makes the checks match new resolutions, while the documents stay the same."""
         if self._assigned:
             self.assign(self._assigned.config, resolutions)
 
@@ -171,7 +173,7 @@ class HealthChecks:
         return changed
 
     def state_of(self, names: Collection[str]) -> tuple[Tallies, tuple[Report, ...]]:
-        """The state of this node's checks of these addresses, and the reports of other locations on them."""
+        """For the addresses with these names: the tallies of this node's checks, and the reports of other locations."""
         config = self._assigned.config if self._assigned else Config()
         addresses = [config.addresses[name] for name in names if name in config.addresses]
         endpoints: dict[Task, str] = {}

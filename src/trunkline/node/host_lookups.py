@@ -43,7 +43,7 @@ ATTEMPT_TIME_TOLERANCE = 0.5
 """Seconds. Messages contain the age of a lookup, not its time, so the time of the same lookup may differ this much."""
 
 UNUSED_LIFETIME = 2 * MAX_PERIOD
-"""Seconds for which the lookups of a host are kept although this node does not use it."""
+"""Seconds for which this node keeps the lookups of a host that it does not use."""
 
 OFFSET_EPOCH = 1_767_225_600
 """2026-01-01 in seconds since the epoch. The offset of a serial is the number of seconds from this time to the last
@@ -140,7 +140,7 @@ class HostLookups:
         self.has_pending = self.scheduler.has_untried and not is_all_resolved
 
     def forget_unused(self) -> None:
-        """Forgets the hosts that the documents last given to `follow` do not use. Call it once they are published.
+        """Forgets hosts that the documents of the last `follow` do not use. Call it when these documents are published.
 
         Recent lookups are kept, because they may come from a node that already has a newer revision.
         """
@@ -170,7 +170,7 @@ class HostLookups:
             self._timer = asyncio.get_running_loop().call_later(COMBINE_DELAY, self._combine)
 
     def follow_clock(self, step: float) -> None:
-        """Shifts the times in all lookups after the clock was set by `step` seconds."""
+        """Shifts the times in all lookups after the clock has jumped by `step` seconds."""
         for host, lookups in self._lookups.items():
             self._lookups[host] = {key: lookup.shifted(step) for key, lookup in lookups.items()}
 
@@ -188,8 +188,8 @@ class HostLookups:
     def _checked(self, lookup: Lookup) -> Lookup:
         """The lookup without denied IP addresses, or a failure if no IP address remains.
 
-        A lookup also fails if the host's CNAME chain ends at a name that is itself answered with this host. Its IP
-        addresses would just be this node's own earlier answer.
+        A lookup also fails if the host's CNAME chain ends at a name that is itself answered with this host. The IP
+        addresses in such a lookup would just be this node's own earlier answer.
         """
         usage = self.usage.get(lookup.host)
         if usage and lookup.canonical_name in usage.names:

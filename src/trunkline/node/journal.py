@@ -1,8 +1,10 @@
 """Files in the state folder that are written whole and then appended to, so that a change does not rewrite everything.
 
-A journal has a line of JSON for each row, `[kind, key, revision, body]`, in groups. A row replaces an earlier one with
-the same kind and key; the body of a deleted row is null. Each group is closed by an end marker: a line with a value
-such as the revision of the documents. After a crash the last group may have no end marker, and is then ignored.
+A journal has a line of JSON for each row: `[kind, key, revision, body]`. A row replaces an earlier row with the same
+kind and key; the body of a deleted row is null.
+
+Rows are written in groups. Each group is closed by an end marker: a line with a value such as the revision of the
+documents. After a crash the last group may have no end marker, and is then ignored.
 
 This module has few imports, because a starting node reads a journal before it has loaded everything else.
 """
@@ -26,7 +28,7 @@ LINES_PER_WRITE = 1000
 """Lines that are written together. Encoding all lines at once may take much memory."""
 
 SPARE_BYTES = 1 << 20
-"""A journal is too large if it has grown to more than twice its size when last written whole, plus this many bytes."""
+"""A journal is too large above 2 * size + SPARE_BYTES, where size is its size when it was last written whole."""
 
 _TAIL_BYTES = 32
 """The end marker of the last group is within this many bytes of the end of the file."""
@@ -78,7 +80,7 @@ class Journal:
                 append(self.path, group, sync=sync)
 
     def read(self) -> tuple[dict[tuple[str, str], Row], Any]:
-        """The rows by kind and key, and the last end marker. A damaged line ends reading; the marker is then None."""
+        """The rows by kind and key, and the last end marker. Reading stops at a damaged line, with None as marker."""
         rows: dict[tuple[str, str], Row] = {}
         group: list[Row] = []
         end = None
@@ -130,7 +132,7 @@ def _lines(rows: Iterable[Row], end: object) -> Iterator[bytes]:
 
 
 def write_whole(path: Path, content: bytes | Iterable[bytes]) -> None:
-    """Replaces a file atomically. If this raises OSError, it still has the old content."""
+    """Replaces a file atomically. If this raises OSError, the file still has its old content."""
     write_beside(path, content).replace(path)
 
 

@@ -29,7 +29,7 @@ class Distribution:
         return cls(counted, compiled, local, total)
 
     def address(self, name: str, after: Distribution | None = None) -> Load:
-        """The load of an address now, and with the answers `after` a change."""
+        """The load of an address now. If `after` is given, the result also has the load after that change."""
         sides = [self, after] if after else [self]
         local = Rates(*(side.counted.local.rate(side.local.addresses.get(name, 0)) for side in sides))
         total = Rates(*(side.counted.rate(side.total.addresses.get(name, 0)) for side in sides))
@@ -40,7 +40,7 @@ class Distribution:
         return Load(name, local.now, local.then, capacity, total if self.counted.sources else None, has_spill_over)
 
     def pool(self, name: str, after: Distribution | None = None) -> Load:
-        """The load of a pool now, and with the answers `after` a change."""
+        """The load of a pool now. If `after` is given, the result also has the load after that change."""
         sides = [self, after] if after else [self]
         local = Rates(*(side.counted.local.rate(side.local.pools.get(name, 0)) for side in sides))
         total = Rates(*(side.counted.rate(side.total.pools.get(name, 0)) for side in sides))

@@ -1,5 +1,8 @@
-"""Summarises the answers that changed at one moment. One failure can change the answers of thousands of access domains,
-which is too many entries to read and count for each request."""
+"""Summarises the answers that changed at one moment.
+
+One failure can change the answers of thousands of access domains. Without a summary, each request would have to read
+and count all these log entries.
+"""
 
 from __future__ import annotations
 

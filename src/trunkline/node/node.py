@@ -94,7 +94,7 @@ class Node:
     """Connects the parts of a node and runs them. Use it only in the event loop's thread.
 
     saved        the file of the last snapshot; the node keeps its other files next to it
-    takes_over   this process replaces an old process that still answers, so it must not start without the store
+    takes_over   this process replaces an old process that still answers, and so must not start without the store
     answering    the engine already answers from the saved snapshot, and that snapshot is up to date
     is_restored  the store comes from a backup
     resolve      looks up flattened hosts; IP addresses that `destinations` does not allow are ignored
@@ -127,7 +127,7 @@ class Node:
         self.trusted_proxies: tuple[str, ...] = ()
         """The networks that may send to `dns_proxy`."""
         self.known_addresses: Sequence[str] = ()
-        """The addresses from which other name servers accept NOTIFY and transfer requests; empty if any will do."""
+        """The source addresses that other name servers accept for NOTIFY and transfer requests. Empty means any."""
         self.resolvers: Sequence[tuple[str, int]] = ()
         """The addresses and ports of the resolvers that the operator has chosen; empty for those of the system."""
         self.state_folder = saved.parent
@@ -440,7 +440,7 @@ class Node:
         """Sends the status of this node to the others at once."""
         self.change_feed.notify_soon(frozenset())
 
-    # Called by the parts, often in place of a part that is created after them
+    # Callbacks for the parts. Many of them forward to a part that does not exist yet when the caller is created.
 
     async def _run_loops_with_store(self, store: Store) -> None:
         await self.loops.run(with_store=True)

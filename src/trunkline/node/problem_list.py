@@ -59,7 +59,7 @@ class _ServerProblems:
 
 
 class ProblemLister:
-    """Makes the list when it is requested. Answers are examined once for each publication, and never delay one."""
+    """Makes the list on request, so that it never delays a publication. Each publication is examined only once."""
 
     def __init__(self) -> None:
         self._lock = Lock()
@@ -128,7 +128,7 @@ def _node_problems(sources: ProblemSources) -> Iterator[ListedProblem]:
 
 
 def _brake(published: EngineState, listed: Iterable[ListedProblem]) -> Iterator[ListedProblem]:
-    """The brake, unless a row already says that it keeps failing servers in answers."""
+    """The row for a brake that holds, unless another row already says that the brake keeps dead servers in answers."""
     held = published.held
     if held and not any("brake_keeps_failing" in problem.summary_reason.codes for problem in listed):
         yield kinds.NODE.problem("brake", Reason("brake_holds", cause=held.reason), since=held.since)
@@ -158,7 +158,7 @@ def _spills(sources: ProblemSources) -> Iterator[ListedProblem]:
 
 
 def _maintenance(config: Config, now: float, servers: _ServerProblems) -> Iterator[ListedProblem]:
-    """The work that starts soon, the earliest first. Addresses with the same start and reason share a row."""
+    """The maintenance that starts soon, the earliest first. Addresses with the same start and reason share a row."""
     addresses_by_work: dict[tuple[float, str], list[str]] = {}
     for maintenance in config.maintenance.values():
         starts = maintenance.upcoming.starts

@@ -17,7 +17,7 @@ NOT_COMPILED = "compiling"
 """The code for zones and access domains that keep their former answers because of an internal error."""
 
 LOOP_FAILING = "loop_failing"
-"""The code for loops that derive state and fail again and again."""
+"""The code for repeated failures of the loops that derive state."""
 
 ROLLOUT = "rollout"
 """The code for a staged rollout that is held."""
@@ -94,7 +94,7 @@ SHARED = frozenset(
 
 ALERT_DELAYS = {LOCATIONS_SILENT: 55.0, **dict.fromkeys(DELEGATION_PROBLEMS, 0.0)}
 """Seconds for which these problems must last before an alert is sent. The delay for silent locations is longer
-than a restart of an agent. Problems of a delegation need none, because they are confirmed before they are reported."""
+than a restart of an agent. Problems of a delegation need no delay, because they are reported only when confirmed."""
 
 PRIMARY_GONE = frozenset({"node_silent", "node_unreachable"})
 """The reason codes with which a replica reports that it cannot reach the primary. Such problems cause no alert of their
@@ -140,7 +140,7 @@ class Problems:
     """The current problems, one for each code. Use it only in the event loop's thread.
 
     `changed` is called with True when a problem begins or spreads, and with False when it ends. `updated` is called
-    when only its reason has changed.
+    when only the reason of a problem has changed.
     """
 
     def __init__(
@@ -174,14 +174,14 @@ class Problems:
             self._updated()
 
     def note(self, code: str, reason: Reason | None) -> None:
-        """Reports a problem, or its end if there is no reason."""
+        """Reports a problem. If `reason` is None, ends the problem instead."""
         if reason:
             self.report(code, reason)
         else:
             self.clear(code)
 
     def note_about(self, code: str, subjects: Collection[str], reason: Reason) -> None:
-        """Reports a problem of some addresses or locations, or its end if there are none.
+        """Reports a problem of some `subjects`, such as addresses or locations. Without subjects, ends the problem.
 
         Each time the problem spreads to a new subject, it is logged and causes an alert again. Otherwise a problem that
         operators tolerate for one subject would hide the same problem for others.
@@ -197,7 +197,7 @@ class Problems:
             self._changed(self._known[code], True)
 
     def replace(self, source: str, findings: Iterable[Finding]) -> None:
-        """Reports all current problems that a source knows, and ends the other problems that it had reported."""
+        """Reports these findings of a source, and ends the problems that the source reported before but not now."""
         codes = set()
         for finding in findings:
             codes.add(finding.code)

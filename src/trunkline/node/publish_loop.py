@@ -4,12 +4,12 @@
        └────────────────────────────────▲
 
 The loop waits neither for the store nor for the disk. The first round of checks ends when every monitored address has
-been checked once. With the saved state of an earlier process, the loop publishes before that, from the verdicts in that
-state. Otherwise it waits for the first round.
+been checked once. If an earlier process has saved its state, the loop does not wait for the first round, but publishes
+with the saved verdicts. Without a saved state, the loop waits for the first round.
 
 Documents are already in the store when they are published. If an internal error in publishing them ended the process,
-the same error would end it again after each restart. So the node rejects such documents instead, and keeps its earlier
-answers until the documents are corrected.
+the same error would end the process again after each restart. So the node rejects such documents instead, and keeps its
+earlier answers until the documents are corrected.
 """
 
 from __future__ import annotations
@@ -91,7 +91,7 @@ class _TableRequest(NamedTuple):
 class PublishLoop:
     """Publishes new documents, line tables and verdicts. Call `wake` when there are any.
 
-    With `takes_over`, this process replaces one that still answers, so it must not start without the store.
+    With `takes_over`, this process replaces an old process that still answers, and so must not start without the store.
     """
 
     def __init__(
@@ -166,8 +166,10 @@ class PublishLoop:
 
     @property
     def needs_store(self) -> bool:
-        """Whether an old process still answers, so that this one must wait for the store. The saved copy of the
-        documents is not used then, because the old process may have newer documents."""
+        """Whether this process must wait for the store, because an old process still answers.
+
+        The saved copy of the documents is not used in that case, because the old process may have newer documents.
+        """
         return self._takes_over and not self.published
 
     def wake(self) -> None:
@@ -193,8 +195,11 @@ class PublishLoop:
         self._work.set()
 
     async def use_table(self, table: LineTable) -> None:
-        """Publishes another line table, and returns when it is in use. Raises NotReady before the node answers. An
-        internal error of the publication is raised too."""
+        """Publishes another line table, and returns when it is in use.
+
+        Raises NotReady if no documents are published yet. If the publication fails with an internal error, raises that
+        error.
+        """
         if not self.published:
             raise NotReady(str(self.reason))
         done = asyncio.get_running_loop().create_future()
@@ -209,7 +214,7 @@ class PublishLoop:
             await self._changes.until(lambda: not self._is_pending(self._documents.config), FINAL_PUBLICATION_TIMEOUT)
 
     def answer_from_disk(self) -> bool:
-        """Answers with the last snapshot until documents are published. Returns False if there is none."""
+        """Answers with the last snapshot until documents are published. Returns False if there is no snapshot."""
         if self.phase is Phase.WAITING and self._state_file.saved_at is not None:
             self._publisher.engine.start()
             self.phase = Phase.SAVED_SNAPSHOT
@@ -365,7 +370,7 @@ class PublishLoop:
             await self._assign_newest()
 
     async def _assign_newest(self) -> None:
-        """Starts the lookups and health checks that the newest documents need, before these are published."""
+        """Starts the lookups and health checks for the newest documents, which are not published yet."""
         await self._hosts.follow(self._documents.config, self._publisher.compiler)
         self._checks.assign(self._documents.config, self._hosts.resolutions)
 

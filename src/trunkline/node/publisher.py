@@ -45,8 +45,8 @@ MAX_COMPARED_AT_ONCE = 1000
 """If documents affect more access domains than this, the update is logged later, so that the writer need not wait."""
 
 MAX_WAIT_FOR_WRITER = 0.25
-"""The maximum seconds for which the logging of such an update waits until the writer has got its response. The time is
-short, because failover is delayed meanwhile."""
+"""The logging of a postponed update waits until the writer has got its response, but at most this many seconds. The
+time is short, because failover is delayed meanwhile."""
 
 NO_CHANGES = FirstChanges((), 0)
 
@@ -165,9 +165,11 @@ class Publisher:
     async def publish_health(self, verdicts: Verdicts, names: Collection[str]) -> None:
         """Publishes the new verdicts on these addresses, unless they change more answers than the brake allows.
 
-        New `resolutions` are published too. The brake can hold a change of status that they cause, but never the new IP
-        addresses themselves. A new `demand` is published too, and does not count for the brake. It comes last, so
-        that a failover does not wait for it.
+        New `resolutions` are published too. The brake can hold a change of status that they cause, but it never holds
+        the new IP addresses themselves.
+
+        A new `demand` is published last, so that a failover does not wait for it. The brake ignores the changes that
+        the demand causes.
         """
         await self._publish_verdicts(verdicts, names)
         if self.demand is not self.compiled.demand:
@@ -225,14 +227,14 @@ class Publisher:
         await self._adopt(replace(before, compiled=compiled), compiled.spill_keys, ())
 
     def with_held_statuses(self, config: Config, current: Availability) -> Availability:
-        """The availability that answers would use with these documents, if the brake keeps holding what it holds."""
+        """The availability that answers would use with these documents, given the statuses that the brake holds."""
         return current.with_statuses(config, frozen_statuses(config, current, self._statuses_still_held(config)))
 
     def brake_refusal(self, changing: int, after: Compiled) -> Reason | None:
         """Why the brake does not allow this many changes now, or None if it does.
 
         A change is counted for each line of each access domain that gets another answer. With health by line, the
-        answers `after` the change may have more lines.
+        answers `after` the change may have more lines than the current answers, so the larger count is the total.
         """
         brake = self.compiled.config.settings.brake
         total = max(self.compiled.count, after.count)
@@ -272,7 +274,7 @@ class Publisher:
         return _count_domains(self._with_new_resolution(config), config) + len(config.aliases)
 
     def _statuses_still_held(self, config: Config) -> Mapping[str, Status]:
-        """The held statuses; none if an operator has released them or these documents set no brake."""
+        """The statuses that the brake holds. Empty if an operator has released them, or if `config` has no brake."""
         held = self.held
         if held is None or config.settings.brake.per_cent is None or config.brake_release_revision > held.revision:
             return {}
@@ -381,8 +383,11 @@ async def _answer_changes(before: EngineState, after: EngineState, keys: Collect
 
 
 def _is_decisive(before: Status | None, after: Status | None) -> bool:
-    """Whether this change of an address's status can affect answers or their reasons. It cannot if the address was
-    available on all lines and still is, as is usual after its first check."""
+    """Whether this change of an address's status can affect answers or their reasons.
+
+    The change has no effect if the address is available on all lines both before and after. That is the usual case
+    after the first check of an address.
+    """
     return not (_is_available_everywhere(before) and _is_available_everywhere(after))
 
 

@@ -30,8 +30,8 @@ MIN_COUNTED_SECONDS = 10.0
 """Rates are relied on only after queries have been counted for this many seconds: the first few queries say little."""
 
 MAX_NAMES = 10_000
-"""The maximum number of access domains that are followed, which means that their queries are counted by line. The
-access domains with the most queries since the process started are followed."""
+"""The maximum number of "followed" access domains, whose queries are counted by line. These are the access domains that
+have had the most queries since the process started."""
 
 
 class Sources(NamedTuple):
@@ -87,7 +87,10 @@ class _Counters(NamedTuple):
 
 
 class QueryMeter:
-    """Counts queries. It reads only access domains with new queries. Thread-safe; with many names its methods block."""
+    """Counts queries by reading the engine's counters, but only for access domains that have new queries.
+
+    Thread-safe. With many access domains, its methods block.
+    """
 
     def __init__(self, engine: Engine) -> None:
         self._engine = engine
@@ -103,8 +106,11 @@ class QueryMeter:
         self._had_no_names = False
 
     def note_names(self) -> None:
-        """Called when the engine has access domains. If the last sample found none, the time since then is not counted,
-        because it would make the first rates too low. This method never blocks."""
+        """Called when the engine has access domains. This method never blocks.
+
+        If the last sample found no access domains, the time since that sample is not counted. Counting it would make
+        the first rates too low.
+        """
         if self._had_no_names:
             self._had_no_names = False
             self._sampled_at = max(self._sampled_at, time.monotonic())
@@ -160,7 +166,8 @@ class QueryMeter:
                 key = before.key if before else f"{name_text(wire)}/{type_text(type_)}"
                 after = _Counters(key, times, _shared(tuple(by_line)), tuple(by_line.values()))
                 counters[wire, type_] = after
-                # A name that is new among the followed ones may have had queries before, unless all were followed.
+                # If some names were not followed, the counters of a newly followed name may include old queries. So
+                # they are skipped in this sample.
                 if before or not self._unfollowed:
                     counts[key, after.lines] = _difference(before, after)
         total = unfollowed + sum(name.times for name in followed)
@@ -176,8 +183,11 @@ class QueryMeter:
 
 
 def _difference(before: _Counters | None, after: _Counters) -> Sequence[int]:
-    """The new queries on each line. If the name's lines have changed or the name was disabled in between, the engine
-    has restarted its counters from zero, so all queries in `after` are new."""
+    """The new queries on each line.
+
+    The engine restarts the counters of a name from zero if its lines change, or if it was disabled between the two
+    samples. In that case all queries in `after` are new.
+    """
     if before is None or before.lines != after.lines:
         return after.queries
     gained = tuple(map(sub, after.queries, before.queries))
@@ -198,7 +208,7 @@ def _add_up(steps: Iterable[Counted]) -> Counted:
 
 @lru_cache(1000)
 def _shared(lines: Lines) -> Lines:
-    """Returns one shared object for equal lines, which thousands of names have."""
+    """Returns the same object for equal tuples, because thousands of names have the same lines."""
     return lines
 
 

@@ -19,8 +19,8 @@ MISSING_AFTER = 25.0
 reading comes MIN_COUNTED_SECONDS later."""
 
 MAX_READING_DELAY = 3.0
-"""Seconds by which a reading may be late. After that it counts less and less, and spill-over stops relying on the
-sum."""
+"""Seconds by which the next reading of a node may be late. After that, the node's last reading counts less and less,
+and spill-over stops relying on the sum."""
 
 MAX_SHARED_COUNTERS = 200_000
 """The maximum number of counters in a reading, about one megabyte. Each line of each access domain has a counter."""
@@ -32,7 +32,7 @@ class Reading:
 
     node: str
     number: int
-    """Identifies the reading. It does not say which of two is newer."""
+    """Identifies the reading. It does not say which of two readings is newer."""
     taken_at: float
     """A time of this process's monotonic clock."""
     interval: float
@@ -84,7 +84,7 @@ class QuerySum:
         return sorted(name for name in self._listed_nodes() if name != self.name)
 
     def take(self, readings: Iterable[Reading]) -> None:
-        """Keeps those readings of listed nodes that are newer than the known ones."""
+        """Keeps each reading that comes from a listed node and is newer than the known reading of that node."""
         names = {self.name, *self.other_nodes}
         newer = {reading.node: reading for reading in readings if reading.node in names and self._is_newer(reading)}
         if newer:

@@ -1,4 +1,4 @@
-"""Collects the state that the next process needs from the parts of a node, and hands it back to them at a start."""
+"""Collects state from the parts of a node for the next process. At a start, hands the saved state back to the parts."""
 
 from __future__ import annotations
 
@@ -66,8 +66,8 @@ class RestartState:
     def is_snapshot_usable(self, revision: int) -> bool:
         """Whether the saved snapshot may answer while the documents of that revision are being read.
 
-        An older snapshot would undo writes that were acknowledged. It is still used if no state of the health checks
-        is saved, because nothing else can answer then.
+        A snapshot of an older revision is not usable, because it would undo writes that were acknowledged. The
+        exception is when no state of the health checks is saved: then only the snapshot can answer.
         """
         state = self.file.state
         if state is None:
@@ -81,7 +81,7 @@ class RestartState:
         await self.file.record(change, tallies, reports)
 
     def note_published(self) -> None:
-        """Called after each update of the engine, which is then saved soon."""
+        """Called after each update of the engine. The new state is saved soon afterwards."""
         self._set_newest(self._publisher.compiled.snapshot, self._publisher.held)
         self.file.due.set()
 

@@ -164,7 +164,7 @@ def _read_report(row: Mapping[str, Any]) -> Report:
 
 
 def _fields_in(model: type[Tally] | type[Report], row: Mapping[str, Any]) -> dict[str, Any]:
-    """The values in a row that are fields of the model. Rows written by other releases may have fewer or more."""
+    """The values in a row that are fields of the model. Rows of other releases may have fewer or more fields."""
     fields = {name: row[name] for name in model.__slots__ if name in row}
     return {**fields, "state": TaskState(row["state"]), "reason": _reason(row)}
 
@@ -261,7 +261,9 @@ class TokenUses:
         self._uses[name] = TokenUse(time.time(), address)
 
     def last(self, name: str, created: float) -> TokenUse | None:
-        """The last use of the token with this name. A use before the time `created` does not count, because it was of
-        an earlier token with the same name."""
+        """The last use of the token with this name.
+
+        A use before the time `created` does not count, because it belongs to an earlier token with the same name.
+        """
         use = self._uses.get(name)
         return use if use and use.at >= created else None

@@ -36,8 +36,8 @@ SPARSE_KINDS = {
     SeriesKind.ADDRESS_TOTAL_QUERIES: TOTAL_SECONDS,
     SeriesKind.POOL_TOTAL_QUERIES: TOTAL_SECONDS,
 }
-"""The kinds of series that get no entry for a step without queries. So they cannot use their own divisors. Each is
-mapped to the key of the series whose divisors it uses instead."""
+"""The kinds of series that get no entry for a step without queries, so that their own divisors are incomplete. Each
+kind is mapped to the key of the SECONDS series whose divisors it uses instead."""
 
 FLOAT_BYTES = array("f").itemsize
 
@@ -79,8 +79,10 @@ class SeriesTable:
         return self._last_step - self._step_count + 1
 
     def add(self, at: float, sums: Mapping[SeriesKind, Sums], seconds: float = 0.0) -> bool:
-        """Adds `sums`, which were counted over `seconds`, to the step that contains the time `at`. Returns whether that
-        step is new."""
+        """Adds `sums` to the step that contains the time `at`, and returns whether that step is new.
+
+        `seconds` is the length of the period in which the sums were counted.
+        """
         with self._lock:
             is_new_step = self._move_to(int(at // self._step_seconds))
             for kind, sums_of_kind in sums.items():
@@ -195,8 +197,10 @@ class SeriesTable:
         return sorted(keys, key=lambda key: (-sum(series_by_key[key].amounts), key))[:limit]
 
     def _move_to(self, step: int) -> bool:
-        """Makes `step` the newest step, and returns whether it differs from the previous newest. If the clock was set
-        back, no data is dropped: the existing steps are just dated earlier."""
+        """Makes `step` the newest step, and returns whether the newest step has changed.
+
+        If the clock was set back, no data is dropped: the existing steps are just dated earlier.
+        """
         elapsed_steps = step - self._last_step
         self._last_step = step
         if elapsed_steps > 0:
@@ -205,7 +209,7 @@ class SeriesTable:
         return elapsed_steps != 0
 
     def _advance(self, kind: str, elapsed_steps: int) -> None:
-        """Advances all series of a kind. Drops the series without data, and the smallest if there are too many."""
+        """Advances all series of a kind, and drops those without data. Above MAX_SERIES, drops the smallest too."""
         series_by_key = self._series[kind]
         for steps in series_by_key.values():
             steps.advance(elapsed_steps)

@@ -30,7 +30,8 @@ from trunkline.runtime.logs import log
 from trunkline.snapshot.traffic import divide
 
 SERIES = "series.bin"
-"""The name of the file with the last 24 hours, next to the saved snapshot. Others are named like series-7d.bin."""
+"""The name of the file with the last 24 hours, next to the saved snapshot. The files of the other ranges have names
+such as series-7d.bin."""
 
 SAMPLE_SECOND = 58.0
 """The second of each minute at which the counters are sampled. It is just before the end of the minute, so that nearly
@@ -129,7 +130,7 @@ class SeriesRecorder:
         return ranges_with_new_step
 
     async def save(self, ranges: Iterable[str] = RANGES, *, always: bool = False) -> None:
-        """Writes the files. With `always`, even if another process is about to take over the folder."""
+        """Writes the files. With `always`, writes them even if another process is about to take over the folder."""
         if self._last_sample and (always or self._may_write()):
             await asyncio.to_thread(self._write, ranges)
 
@@ -192,7 +193,7 @@ def _busiest(queries: Mapping[str, float]) -> Iterable[tuple[str, float]]:
 
 
 def query_sums(before: Traffic, after: Traffic) -> dict[SeriesKind, Sums]:
-    """The queries between two samples, and the seconds between them."""
+    """The queries between two samples, by line and by access domain, each with the seconds between the samples."""
     seconds = after.at - before.at
     lines = {}
     for line, count in after.lines.items():

@@ -3,8 +3,8 @@
 newest documents ──► wait for the first nodes ──► `config` ──► PublishLoop
 overrides, and what nodes write themselves ──────────┘
 
-If `settings.rollout.first` names nodes, these apply new documents first. All others keep the earlier documents until
-the first nodes answer correctly. Overrides take effect at once on all nodes.
+The nodes in `settings.rollout.first`, called the first nodes, apply new documents first. All other nodes keep the
+earlier documents until the first nodes answer correctly. Overrides take effect at once on all nodes.
 """
 
 from __future__ import annotations
@@ -21,8 +21,8 @@ from trunkline.reasons.reason import Reason, several
 from trunkline.runtime.logs import log
 
 MAX_WAITING = 16
-"""The maximum number of revisions that wait. Revisions before the newest are kept too, because the first nodes may
-answer from one of them and not from the newest."""
+"""The maximum number of revisions that wait. Keeping only the newest revision is not enough, because the first nodes
+may still answer from an earlier one."""
 
 MAX_URGENT_REVISIONS = 1000
 """The maximum number of urgent revisions that are remembered. A revision is urgent if it changes only documents that
@@ -66,8 +66,10 @@ class FirstNodes(Protocol):
         ...
 
     async def announce(self, revision: int) -> None:
-        """Called on a first node before it uses a revision. If the node then fails, the other nodes must know that it
-        had the revision."""
+        """Tells the other nodes that this first node is about to use a revision.
+
+        If this node fails afterwards, the other nodes must know that it had the revision.
+        """
         ...
 
     def choose(self, waiting: Sequence[WaitingRevision]) -> WaitingRevision | Reason:
@@ -101,7 +103,7 @@ class StagedDocuments:
 
     @property
     def reason(self) -> Reason | None:
-        """Why newer documents or a line table wait; None if none do."""
+        """Why newer documents or a line table wait; None if nothing waits."""
         return _joined(self._reason, self._table.reason if self._table else None)
 
     @property
@@ -118,13 +120,17 @@ class StagedDocuments:
 
     @property
     def is_late(self) -> bool:
-        """Whether documents wait and no new revision has been applied for longer than `settings.rollout.wait`, or the
-        line table has waited for that long."""
+        """Whether the rollout has made no progress for longer than `settings.rollout.wait`.
+
+        Either documents wait and no new revision was applied in that time, or the line table has waited that long.
+        """
         return (self.waits and self._has_waited_too_long(self._waits_since)) or self._is_table_late
 
     def note_table(self, reason: Reason | None, *, is_new: bool) -> None:
-        """Records why the last selected line table waits; None if it does not. `is_new` says that the table differs
-        from the table of the last call."""
+        """Records why the last selected line table waits. `reason` is None if the table does not wait.
+
+        `is_new` says that the table differs from the table of the last call.
+        """
         since = self._table.since if self._table and not is_new else self._clock()
         self._table = _WaitingTable(since, reason) if reason else None
 
@@ -134,7 +140,7 @@ class StagedDocuments:
         self.has_documents = True
 
     async def announce(self, newest: Config) -> None:
-        """Called before `take`. Returns at once unless this node is the first to apply changes in these documents."""
+        """Announces staged changes to the other nodes, if this node is a first node. Called before `take`."""
         is_first = self._node in newest.settings.rollout.first and self.has_documents
         if self.first_nodes and is_first and staged_changes(self._newest, newest):
             await self.first_nodes.announce(newest.revision)
@@ -183,8 +189,10 @@ class StagedDocuments:
         return revision in self._urgent
 
     def followed_by(self, config: Config) -> int:
-        """The newest revision whose overrides are included in `config`. For `self.config` that is the newest revision
-        of all, because overrides never wait."""
+        """The newest revision whose overrides are included in `config`.
+
+        Overrides never wait, so `self.config` always has the overrides of the newest revision that this node knows.
+        """
         return self._newest.revision if config is self.config else config.revision
 
     def keeps_waiting(self, revision: int) -> bool:
@@ -192,7 +200,7 @@ class StagedDocuments:
         return self.waits and self.config.revision < revision <= self._newest.revision and not self.is_urgent(revision)
 
     def delayed(self, keys: Collection[Key]) -> set[Key]:
-        """The keys of those active members and last available addresses that this node must not write yet.
+        """Among `keys`, the active members and last available addresses that this node must not write yet.
 
         This node would derive them from old documents, while other nodes already use the newest documents.
         """
@@ -220,8 +228,10 @@ class StagedDocuments:
         self._waiting.append(self._skipping(waiting, skipped))
 
     def _without_missing(self, revision: WaitingRevision) -> WaitingRevision:
-        """Adds the first nodes that missed the revision to its `skipped` nodes. This is repeated at each review,
-        because it takes a while to notice that a node is unreachable."""
+        """A copy of `revision` whose `skipped` also has the first nodes that missed the revision.
+
+        This is repeated at each review, because it takes a while to notice that a node is unreachable.
+        """
         missed = self.first_nodes.missed(revision.first) if self.first_nodes else frozenset()
         return self._skipping(revision, missed)
 

@@ -48,8 +48,8 @@ MAX_WAITING_RECORDS = 10
 PROBLEM = "state_file"
 
 STATE = "state.jsonl"
-"""The name of the journal with the state, next to the snapshot. Its last line says whether the snapshot includes all
-changes of health that the journal has."""
+"""The name of the journal with the state, next to the snapshot. The journal's last end marker says whether the snapshot
+includes all changes of health that the journal has."""
 
 
 MAX_CHANGES_SHARE = 0.5
@@ -64,8 +64,10 @@ FileMark = tuple[int, int, int]
 
 @dataclass(frozen=True, slots=True)
 class HealthChange:
-    """Changed verdicts on the addresses `names`, which are saved before they are published. If the brake holds the
-    change, `before` and `after` are the same snapshot, and `held` has the held addresses."""
+    """A change of the verdicts on the addresses in `names`. The change is saved before it is published.
+
+    If the brake holds the change, `before` and `after` are the same snapshot, and `held` has the held addresses.
+    """
 
     names: Collection[str]
     before: Snapshot
@@ -76,8 +78,8 @@ class HealthChange:
 class StateFile:
     """Saves the snapshot in one file, and the state in a journal next to it. `current` returns what to save.
 
-    `saved_at` is when the loaded snapshot was written (seconds since the epoch); None if there is no usable one.
-    `is_current` is False if verdicts changed after it was written.
+    `saved_at` is when the loaded snapshot was written (seconds since the epoch); None if there is no usable snapshot.
+    `is_current` is False if verdicts changed after that snapshot was written.
 
     Set `due` to save. Also set `urgent` if a verdict changed: an old snapshot might answer with a server that is down.
     """
@@ -104,9 +106,9 @@ class StateFile:
         self._waiting: deque[asyncio.Future[None]] = deque(maxlen=MAX_WAITING_RECORDS)
 
     def load(self, engine: Engine, *, is_loaded: bool = False) -> None:
-        """Loads the last snapshot into the engine, unless `is_loaded`, and reads the state.
+        """Reads the saved state. Also loads the last snapshot into the engine, unless `is_loaded` is True.
 
-        After an upgrade the snapshot may have another format and is ignored. The state is still used.
+        After an upgrade the snapshot may have another format. It is then ignored, but the state is still used.
         """
         path = self._file.path
         try:
@@ -149,7 +151,7 @@ class StateFile:
         """Saves whenever `due` is set, with a pause between two saves.
 
         There are two candidates for the pause: MIN_DELAY, and the pause that keeps the time spent on saving within
-        MAX_SHARE. The longer one applies, or the shorter one if `urgent` is set.
+        MAX_SHARE. Normally the longer pause applies. If `urgent` is set, the shorter pause applies.
         """
         await self.due.wait()
         while True:
@@ -174,7 +176,7 @@ class StateFile:
             await is_set_within(self.due, MAX_DELAY)
 
     async def flush(self, *, always: bool = False) -> None:
-        """Saves now if `due` is set. With `always`, even if another process is about to take over the files."""
+        """Saves now if `due` is set. With `always`, saves even if another process is about to take over the files."""
         if self.due.is_set():
             self.due.clear()
             await asyncio.to_thread(self._save, always=always)
@@ -231,15 +233,18 @@ def is_backup(store: Path) -> bool:
 
 
 class SnapshotFile:
-    """The file of the snapshot. A change is appended only if no other process has written to the file since the last
-    write of this object. Otherwise the whole file is rewritten."""
+    """The file of the snapshot.
+
+    A change is appended only if no other process has written to the file since this object last wrote to it. Otherwise
+    the whole file is rewritten.
+    """
 
     def __init__(self, path: Path) -> None:
         self.path = path
         self._snapshot: Snapshot | None = None
         """What the file contains; None if that is unknown."""
         self._last_mark: FileMark | None = None
-        """The mark of the file after the last write of this object."""
+        """The mark that the file had after this object last wrote to it."""
         self._whole_size = 0
         """The size of the file when it was last written whole."""
 
@@ -279,8 +284,11 @@ class SnapshotFile:
         self._snapshot = snapshot
 
     def _change_to(self, snapshot: Snapshot, max_names: int) -> bytes | None:
-        """The encoded change from the snapshot in the file, empty if they are the same. None if the whole snapshot has
-        to be written: more than `max_names` names differ, or others have written the file."""
+        """The encoded change from the snapshot in the file to `snapshot`; empty if the two are the same.
+
+        Returns None if the whole snapshot has to be written, for example because more than `max_names` names differ,
+        or because another process has written to the file.
+        """
         saved = self._snapshot
         mark = self._mark()
         if saved is None or mark is None or mark != self._last_mark:

@@ -1,6 +1,6 @@
 """Tracks the status of each address and pool, and finds the changes that cause alerts. Works without a store.
 
-Logs each change of an address, a pool or an answer as one line.
+Also writes a log message for each change of an address, a pool or an answer.
 """
 
 from __future__ import annotations
@@ -27,8 +27,10 @@ Statuses = dict[SubjectKey, StatusRecord]
 
 
 class StatusTracker:
-    """Compares each update of the engine with the previous one. After a start it also compares with the log, once, to
-    find what changed while the node was not running."""
+    """Compares each update of the engine with the previous update.
+
+    Once after a start, it also compares the statuses with the log, to find what changed while the node was not running.
+    """
 
     def __init__(self) -> None:
         self.newest: Statuses = {}
@@ -70,8 +72,10 @@ class StatusTracker:
         return StatusChange(event, subject, status, before) if event else None
 
     def missed(self, logged: Statuses) -> list[StatusChange]:
-        """The changes that happened while the node was not running: the differences between the `logged` statuses and
-        the present statuses of the subjects that have not been compared with the log yet."""
+        """The changes that happened while the node was not running.
+
+        For each subject that has not been compared with the log yet, its present status is compared with `logged`.
+        """
         changes = []
         for subject in sorted(self._not_compared or ()):
             status = self.newest.get(subject)
@@ -204,8 +208,10 @@ def _reach(status: StatusRecord | None) -> _Reach:
 
 
 def log_answers(changes: Sequence[AnswerChange], others: int) -> None:
-    """Logs the lines whose clients get another answer. `others` is the number of further changes, which are missing
-    from `changes` and are only counted."""
+    """Logs each changed answer, with the line of the clients that get it.
+
+    `others` is the number of further changes, which are missing from `changes` and are only counted.
+    """
     for change in changes[:MAX_LINES]:
         line = "all clients" if change.line == "any" else f"clients on {change.line}"
         now = f"now get {', '.join(change.after)}" if change.after else "are no longer steered"

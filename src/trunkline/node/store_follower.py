@@ -36,7 +36,7 @@ class StoreFollower:
         node: str,
     ) -> None:
         self.saved_at_close = False
-        """The state was saved when the store closed, and need not be saved again at the end."""
+        """Whether the state was saved when the store closed, and so need not be saved again when the process ends."""
         self._documents = documents
         self._staged = staged
         self._publishing = publishing
@@ -55,7 +55,7 @@ class StoreFollower:
         return self._publishing.needs_store
 
     def can_answer_without_documents(self) -> bool:
-        """Begins to answer from the last snapshot; False if there is none. No health checks run in that state."""
+        """Begins to answer from the last snapshot, without health checks. Returns False if there is no snapshot."""
         return self._publishing.answer_from_disk()
 
     async def store_opened(self, store: Store) -> None:

@@ -56,7 +56,7 @@ class HandoverRequested(StoreUnreadable):
 
 
 class Follower(Protocol):
-    """The interface through which the session notifies the user of its documents. `StoreFollower` implements it."""
+    """The interface through which the session notifies the rest of the node. `StoreFollower` implements it."""
 
     @property
     def needs_store(self) -> bool:
@@ -84,7 +84,7 @@ class StoreSession:
     """Keeps `config` up to date with the documents in the store."""
 
     follower: Follower
-    """Set it before `run`. It is no argument of the constructor, because it needs the session itself."""
+    """Set this before `run`. It is not an argument of the constructor, because creating it needs the session."""
 
     def __init__(self, open_store: Callable[[], Awaitable[Store]], saved: DocumentsFile, problems: Problems) -> None:
         self.config = Config()
@@ -208,7 +208,7 @@ class StoreSession:
             self._handover.clear()
 
     async def _run_with_store(self) -> StoreUnreadable:
-        """Waits until no other process uses the store, then opens and follows it. Returns the failure that ended it."""
+        """Waits until no other process uses the store, then opens and follows it until a failure, which is returned."""
         failure = StoreUnreadable(Reason("store_closed"))
         try:
             async with self._store_lock, self._opened() as store:
@@ -266,8 +266,10 @@ class StoreSession:
             await self._adopt(await store.read())
 
     async def _config_after(self, write: Write) -> Config:
-        """The documents after a write. Uses a thread if many documents changed or some must be parsed, so that health
-        checks are not delayed."""
+        """The documents after a write.
+
+        If many documents changed or some must be parsed, uses a thread, so that health checks are not delayed.
+        """
         compute = partial(config_after, self.config, write, self._parsed, self._candidate)
         is_small = len(write.changes) <= MAX_OBJECTS_IN_LOOP
         if is_small and all((change.kind, change.key) in self._parsed for change in write.changes):
@@ -313,8 +315,9 @@ class StoreSession:
             await asyncio.sleep(CHECK_INTERVAL)
 
     async def _run_without_store(self) -> None:
-        """Uses the documents in memory, or the saved documents if these are newer. They are newer if another process
-        has the store and has written to it.
+        """Uses the documents in memory, or the saved documents if these are newer.
+
+        The saved documents are newer if another process has the store and has written to it.
 
         Raises the failure of the store if there are no documents and the node cannot answer without them.
         """

@@ -12,7 +12,7 @@ from trunkline.store.contract import Contents, Edit, Revision, StoredDocument
 from trunkline.store.document_codec import edit_of
 
 MAX_SUPERSEDED_CHANGES = 10
-"""The maximum number of earlier changes of one document that are remembered while the store cannot be written."""
+"""While the store cannot be written, at most this many earlier changes of each document are remembered."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,7 +29,7 @@ class UnwrittenChange:
     superseded: tuple[Document | None, ...] = ()
 
     def edit(self, key: Key) -> Edit:
-        """The edit for the store, which refuses it if the document has been written since."""
+        """The edit for the store. The store refuses it if the document was written after the revision `replaces`."""
         return edit_of(self.document, self.replaces) if self.document else Edit(*key, None, self.replaces)
 
     def may_have_written(self, stored: StoredDocument | None) -> bool:

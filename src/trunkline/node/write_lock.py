@@ -16,7 +16,7 @@ PROBLEM = "writes_blocked"
 
 
 class WriteLock(asyncio.Lock):
-    """A lock with a deadline. When a change gives up waiting, the node has a problem until the lock is released."""
+    """A lock with a deadline. When a change gives up waiting, a problem is reported until the lock is released."""
 
     def __init__(self, problems: Problems, timeout: float = LOCK_TIMEOUT) -> None:
         super().__init__()

@@ -1,4 +1,4 @@
-"""All policies. Each module in this package with a POLICY defines one, so a new policy only needs a new file."""
+"""All policies. A module of this package defines a policy by setting POLICY, so a new policy only needs a new file."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def all_policies() -> Mapping[str, Policy]:
 
 
 def find_policy(name: str) -> Policy:
-    """The policy with that name. Raises ValueError, which lists all names."""
+    """The policy with that name. For an unknown name, raises a ValueError that lists the valid names."""
     policies = all_policies()
     if name not in policies:
         similar_names = get_close_matches(name, policies, n=1)

@@ -1,7 +1,7 @@
 """The interface of policies, and what they have in common.
 
 A policy chooses among the pools of an access domain, or among the addresses of a pool. Its input and result are
-named tuples, which are created faster than dataclasses: a node may choose 100,000 times for one change.
+named tuples, which are faster to create than dataclasses: one change may make a node run policies 100,000 times.
 """
 
 from __future__ import annotations
@@ -63,9 +63,11 @@ class PolicyInput(NamedTuple):
     """The input of a policy besides the members."""
 
     line: str | None = None
-    """The most specific of the client's lines that has a member. None if none has, or if the policy ignores lines."""
+    """The most specific of the client's lines that has a member. None if there is no such line, or if the policy
+    ignores lines."""
     active: str | None = None
-    """The name of the member that was chosen last, if the list keeps it while it is available (no preemption)."""
+    """The name of the member that was chosen last. Set only if the list keeps that member for as long as it is
+    available (no preemption)."""
     wider: Sequence[str] = ()
     """The lines that contain `line` and may be used instead of it, the most specific first."""
     order: Sequence[str] = ()

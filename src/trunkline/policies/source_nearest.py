@@ -40,8 +40,8 @@ def _pick(members: Members, context: PolicyInput) -> Picked:
 def _fallback(down_steps: tuple[Reason, ...], client_line: str, members: Members, wider: Sequence[str]) -> Picked:
     """Chooses a member when none is available on the client's line.
 
-    It tries the permitted wider lines, then the line `default` (the rule F1), and then takes the available member with
-    the smallest serial (the rule Q2).
+    It tries the permitted wider lines first, and then the line `default`. As a last resort it takes the available
+    member with the smallest serial. In the API, these three rules have the codes "parent_line", "F1" and "Q2".
     """
     for line in wider:
         up = available(_members_on(line, members))

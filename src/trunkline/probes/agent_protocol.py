@@ -28,7 +28,7 @@ MAX_REPORTS = 100_000
 """Maximum number of reports in a message."""
 
 MAX_SECONDS = 10_000_000_000
-"""The maximum duration in seconds, about 300 years. Adding it to a point in time does not yet cause an overflow."""
+"""The maximum duration in seconds, about 300 years. It can still be added to a point in time without an overflow."""
 
 MAX_REASON_LENGTH = 10_000
 """Maximum number of characters of a reason, as text or as JSON."""
@@ -203,8 +203,8 @@ class LookupReport(AssignedHost):
 class Assignments(Message):
     """The tasks that a location should run, and their monitors.
 
-    `reports` are its last reports on these tasks, so that a restarted agent continues with the last state. `reasons`:
-    the node accepts reports with a reason; earlier releases do not.
+    `reports` are the location's last reports on these tasks, so that a restarted agent continues with the last state.
+    `reasons` says that the node accepts reports with a reason; nodes of earlier releases do not.
     """
 
     place: Name
@@ -234,7 +234,7 @@ class Reports(Message):
     @field_validator("reports", "lookups", mode="before")
     @classmethod
     def _count_first(cls, reports: Any) -> Any:
-        """Refuses too many reports at once. pydantic would validate all of them before it counts them."""
+        """Refuses a list with too many reports early. Otherwise pydantic would validate them all before counting."""
         if isinstance(reports, list) and len(reports) > MAX_REPORTS:
             raise ValueError(Reason("too_long", max_length=MAX_REPORTS, count=len(reports)))
         return reports

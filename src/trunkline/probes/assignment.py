@@ -32,9 +32,9 @@ class Assignment:
 def assignments_of(
     config: Config, location: str, names: Iterable[str] | None = None, resolutions: Resolutions = NOTHING_RESOLVED
 ) -> dict[Task, Assignment]:
-    """The tasks that this location runs. It runs a task if the task's monitor names this location, or names none.
+    """The tasks that this location runs. It runs a task if the task's monitor lists this location, or no location.
 
-    With `names`, only the tasks of these addresses.
+    With `names`, only the tasks of the addresses with these names are returned.
     """
     assignments = {}
     for address in _addresses(config, names):
@@ -54,7 +54,7 @@ def assignment_of(task: Task, config: Config, location: str) -> Assignment | Non
 
 
 def runs_at(monitor: Monitor, location: str) -> bool:
-    """Whether this location runs the monitor. A monitor that names no location runs at all locations."""
+    """Whether this location runs the monitor. A monitor that lists no location runs at all locations."""
     return not monitor.places or location in monitor.places
 
 
@@ -63,8 +63,8 @@ def expected_of(
 ) -> dict[Task, ExpectedTask]:
     """Every task with the locations that run it.
 
-    If the task's monitor names locations, these run it. Otherwise all locations do, including `local_location`.
-    With `names`, only the tasks of these addresses are returned.
+    If the task's monitor lists locations, only these locations run the task. Otherwise all locations run it, including
+    `local_location`. With `names`, only the tasks of the addresses with these names are returned.
     """
     everywhere = config.locations | {local_location}
     lines = _lines(config, everywhere)
@@ -123,8 +123,11 @@ def addresses_with_changed_checks(before: Config, after: Config) -> Collection[s
 
 
 def is_judged_otherwise(before: Config, after: Config) -> bool:
-    """Whether the same reports may now give other verdicts. That is so if settings for judging have changed, or if a
-    location is new, gone or on other lines."""
+    """Whether the same reports may give different verdicts under `after` than under `before`.
+
+    That can happen if the settings for verdicts have changed, or if a location was added, removed or moved to other
+    lines.
+    """
     old_lines = _lines(before, {*before.locations, *before.found_lines})
     new_lines = _lines(after, {*after.locations, *after.found_lines})
     return (

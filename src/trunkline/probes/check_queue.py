@@ -15,7 +15,7 @@ from trunkline.documents.failover_time import JITTER
 from trunkline.health.observation import Task
 
 TICKS_PER_SECOND = 50
-"""Checks begin only on a tick, so that several can start each time the process wakes up."""
+"""Checks start only at this many instants per second, so that several can start each time the process wakes up."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -26,8 +26,9 @@ class Tick:
     begins: float
 
     def next(self, gap: float, interval: float, now: float, chance: float) -> Tick:
-        """The tick of the next check, `gap` seconds after this one. `chance` is a random number from 0 to 1 that
-        determines the jitter.
+        """The tick of the next check, which is due `gap` seconds after this check.
+
+        `chance` is a random number from 0 to 1 that determines the jitter.
 
         The time that a check takes does not delay the next check. If the next check is overdue by a whole `interval`,
         the missed checks are skipped.
@@ -52,7 +53,7 @@ def phase(task: Task, location: str) -> float:
 T = TypeVar("T")
 
 NEW_TASK_PERIOD = 4
-"""While both repeated checks and first checks of new tasks are due, one in this many is a first check."""
+"""While both repeated checks and first checks of new tasks are due, one start in this many goes to a first check."""
 
 NEW_TASK_PERIOD_IF_LATE = 20
 """Replaces NEW_TASK_PERIOD while repeated checks begin late. A late repeated check delays the detection of a failure,

@@ -111,8 +111,8 @@ async def connect(
 ) -> Connection:
     """Connects to an IP address. The caller has to close the connection.
 
-    `name` is the server name, unless `tls` has one. `alpn` is the application protocol (RFC 7301), or empty. `source`
-    is the local address of a connection without TLS; if it is None, the system selects the address.
+    `name` is the TLS server name; `tls.name` takes precedence over it. `alpn` is the application protocol (RFC 7301),
+    or empty. `source` is the local address of a connection without TLS; if it is None, the system selects the address.
     """
     loop = asyncio.get_running_loop()
     if tls is None:
@@ -167,7 +167,7 @@ def certificate_left(connection: Connection) -> float | None:
 
 @lru_cache(MAX_CONTEXTS)
 def _expiry_of(certificates: str) -> float:
-    """When the first certificate of a text in PEM expires, in seconds since the epoch."""
+    """The expiry time of the first certificate in a PEM text, in seconds since the epoch."""
     from cryptography import x509  # a large module that few monitors need
 
     return x509.load_pem_x509_certificate(certificates.encode()).not_valid_after_utc.timestamp()

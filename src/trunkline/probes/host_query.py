@@ -85,7 +85,7 @@ class _NoResponse(LookupFailed):
 
 
 class HostResolver:
-    """Asks these resolvers in turn; without any, those in /etc/resolv.conf."""
+    """Asks the given resolvers in turn. If none are given, asks the resolvers in /etc/resolv.conf."""
 
     def __init__(self, resolvers: Sequence[ResolverAddress] = ()) -> None:
         self._resolvers = tuple(resolvers)
@@ -123,8 +123,7 @@ def system_resolvers() -> Sequence[ResolverAddress]:
 
 @lru_cache(1)
 def _read_resolvers(path: Path, modified: int) -> Sequence[ResolverAddress]:
-    """Reads the resolvers in the file. `modified` is the file's modification time, and is only part of the
-    cache key."""
+    """Reads the resolvers in the file. `modified`, the file's modification time, serves only as a cache key."""
     return [(str(address), DNS_PORT) for address in dns.resolver.Resolver(str(path)).nameservers]
 
 
@@ -218,7 +217,7 @@ def _name_as_text(wire: bytes) -> str:
 
 
 def _follow_cnames(wire: bytes, response: WireMessage, name: bytes) -> tuple[bytes, list[WireRecord]]:
-    """The name at the end of the CNAME records that begin at `name`, and these records."""
+    """Follows the CNAME chain that begins at `name`. Returns the name at its end, and the records of the chain."""
     cname_at = {record.name: record for record in response.answer if record.has_type(RdataType.CNAME)}
     chain: list[WireRecord] = []
     while record := cname_at.get(name):

@@ -1,7 +1,7 @@
 """Sends an HTTP request over a new connection, and follows redirects.
 
-The request always goes to the endpoint that is checked, even if its Host header names a host with other addresses in
-DNS. Proxies are not used.
+The request always goes to the endpoint that is checked, even if the name in its Host header resolves to other
+addresses. Proxies are not used.
 """
 
 from __future__ import annotations
@@ -30,8 +30,8 @@ REDIRECTS = (301, 302, 303, 307, 308)
 DEFAULT_HEADERS = {"User-Agent": "trunkline", "Accept": "*/*", "Accept-Encoding": "identity", "Connection": "close"}
 
 CONNECT_DELAY = 0.25
-"""When a redirect leads to a host with several addresses: the seconds after which the next address is tried in
-parallel, as RFC 8305 section 5 recommends."""
+"""If a redirect leads to a host with several addresses, the next address is tried in parallel after this many seconds,
+as RFC 8305 section 5 recommends."""
 
 _URL_CHARACTERS = "".join(map(chr, range(0x21, 0x7F)))
 """Printable ASCII without the space. A URL contains these characters unchanged; all others are percent-encoded."""

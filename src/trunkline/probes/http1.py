@@ -45,8 +45,8 @@ async def exchange(
 
     Reading stops earlier if `request.enough` accepts what has arrived. The latency is from `began` to the headers.
 
-    Raises h11.LocalProtocolError if the request is invalid, BadReply if the response is. If this is cancelled after the
-    headers have arrived, the cause of the CancelledError is Unfinished.
+    Raises h11.LocalProtocolError if the request is invalid, and BadReply if the response is invalid. If the call is
+    cancelled after the headers have arrived, the CancelledError has an Unfinished exception as its cause.
     """
     if request.body or request.method in ("POST", "PUT"):
         headers = [*headers, ("Content-Length", str(len(request.body)))]
@@ -142,8 +142,11 @@ class _Reply:
         self._content += self._decode(encoded, missing)
 
     def _end(self) -> None:
-        """Handles the end of the connection. Some servers close it in place of the blank line after the headers. That
-        is accepted if no body is needed, as curl accepts it too."""
+        """Handles the end of the connection.
+
+        Some servers close the connection without sending the blank line after the headers. That is accepted if no body
+        is needed; curl accepts it too.
+        """
         if not (self._parsed_size or self._data):
             raise HungUp(Reason("hung_up"))
         if not self.head and not self._needed and b"\n" in self._data:

@@ -122,10 +122,10 @@ def _length(written: str | None) -> int | None:
 
 
 def body_of(head: Head, method: str) -> _Sized | _Chunked:
-    """The body of a response to a request with that method.
+    """A reader for the body of a response. `method` is the HTTP method of the request.
 
-    The returned object has a method `take`, which is given the next data from the server and returns the part that
-    belongs to the body. It raises BadReply if the framing is invalid. `is_whole` says that the body has ended.
+    The reader's `take` is given the next data from the server, and returns the part that belongs to the body. `take`
+    raises BadReply if the framing is invalid. `is_whole` says that the body has ended.
     `needs_end` says that the body is incomplete if the connection closes before `is_whole` is set.
     """
     if method == "HEAD" or head.status in STATUSES_WITHOUT_BODY:

@@ -30,7 +30,7 @@ WANTED_DESCRIPTORS = 65_536
 """The soft limit of file descriptors to set. The system's default is low only to protect programs that use select()."""
 
 RESERVED_DESCRIPTORS = 16
-"""Descriptors that checks do not use, so that the API, alerts and the store still work when all others are in use."""
+"""The number of descriptors that checks leave free, so that the API, alerts and the store always have some."""
 
 
 def raise_descriptor_limit() -> None:

@@ -17,7 +17,7 @@ from trunkline.reasons.reason import Reason, reason_of
 from trunkline.runtime.logs import log
 
 MIN_PERIOD = 5
-"""The fewest seconds between two lookups of a host whose TTL is lower than this."""
+"""If the TTL of a host is lower than this many seconds, the host is looked up at this interval instead."""
 
 EXPIRY_MARGIN = 1.0
 """A lookup is repeated this many seconds after the TTL has run out. Resolvers round the remaining TTL down, so they
@@ -27,7 +27,7 @@ RETRY_DELAY = 5.0
 """Seconds until a failed lookup is repeated."""
 
 MAX_NEW_LOOKUPS = 64
-"""The most lookups that wait for their response at the same time, not counting those that are slow."""
+"""The maximum number of lookups that wait for a response at the same time. Slow lookups (SLOW_LOOKUP) do not count."""
 
 SLOW_LOOKUP = 0.5
 """Seconds after which a lookup is slow. Hosts whose name servers are dead must not delay the other hosts."""
@@ -158,14 +158,16 @@ class LookupScheduler:
 
 
 def _is_counted_down(earlier_ttl: int, ttl: int) -> bool:
-    """Whether `ttl` is just `earlier_ttl` counted down by MAX_PERIOD. Both responses then come from the same entry in
-    the resolver's cache, so `ttl` says nothing new about the whole TTL."""
+    """Whether `ttl` is just `earlier_ttl` counted down by MAX_PERIOD.
+
+    Both responses then come from the same entry in the resolver's cache, so `ttl` says nothing new about the whole TTL.
+    """
     expected_ttl = earlier_ttl - MAX_PERIOD
     return expected_ttl > 0 and abs(expected_ttl - ttl) <= TTL_TOLERANCE
 
 
 def period_after(response: HostResponse, recent_ttls: Collection[int]) -> float:
-    """Seconds until the next lookup. `recent_ttls` are those of the last responses, including this one."""
+    """Seconds until the next lookup. `recent_ttls` are the TTLs of the last responses, including `response`."""
     has_low_ttl = len(recent_ttls) == REMEMBERED_TTLS and max(recent_ttls) < MIN_PERIOD
     if has_low_ttl:
         return MIN_PERIOD

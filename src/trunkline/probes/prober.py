@@ -1,6 +1,6 @@
 """Runs a single check of an address: sends the request of the monitor, and evaluates the response.
 
-If a server does not respond and the reference addresses do not either, the network of this machine is down.
+If neither a server nor the reference addresses respond, the network of this machine counts as down.
 """
 
 from __future__ import annotations
@@ -61,8 +61,8 @@ class Prober(Protocol):
         """Checks once, for at most `monitor.timeout` seconds. `endpoint` is an IP address or a domain name.
         With `ip`, the check connects to that IP address of the domain name.
 
-        If `port` is None, the port of the monitor is used, or the default port of the protocol. Raises CannotProbe if
-        this machine is the cause of a failure. All other failures are returned as an Observation.
+        If `port` is None, the port of the monitor is used, or else the default port of the protocol. Raises CannotProbe
+        if this machine is the cause of a failure. All other failures are returned as an Observation.
         """
         ...
 
@@ -106,7 +106,8 @@ class _Outcome(NamedTuple):
 async def _check_name(monitor: Monitor, target: Target, seconds: float) -> _Outcome:
     """Checks the addresses of a domain name until one passes.
 
-    The starts of the checks are spread evenly over the first half of the time. Earlier checks continue meanwhile.
+    The checks start one after the other, spread evenly over the first half of the time limit. A check keeps running
+    when the next one starts.
     """
     limit = TimeLimit(seconds)
     began = monotonic()
@@ -195,8 +196,7 @@ async def _check_address(monitor: Monitor, target: Target, seconds: float) -> _O
 
 
 async def _check(monitor: Monitor, target: Target, limit: TimeLimit, seconds: float) -> Observation:
-    """Sends the request with the function for its type. Raises NoAnswer if there is no response and the monitor expects
-    one.
+    """Sends the monitor's request and judges the response. Raises NoAnswer if an expected response does not arrive.
 
     Ping and UDP apply the time limit themselves, because a missing response can be a valid result for them.
     """

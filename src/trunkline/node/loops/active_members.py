@@ -14,7 +14,7 @@ REASON = "new active members or last available addresses"
 
 
 class ActiveMembers(Loop):
-    """Looks only at the access domains that were recompiled since its last write."""
+    """Stores active members and last available addresses, for the access domains recompiled since the last write."""
 
     name = "active_members"
     triggers = frozenset({Trigger.PUBLICATION})

@@ -110,15 +110,21 @@ class BlindSpotWatch(Loop):
         return Outcome(findings=[finding for finding in findings if finding])
 
     def _unexplained(self, spots: BlindSpots) -> Sequence[Unchecked]:
-        """The unchecked tasks, except local ones that wait for a result or that another problem covers."""
+        """The unchecked tasks that still need to be reported.
+
+        A task of this node is left out if it waits for a result, or if another problem explains why it does not run.
+        """
         if spots.unchecked and self._has_local_fault():
             return [spot for spot in spots.unchecked if spot.place != self._location]
         return [spot for spot in spots.unchecked if spot.place != self._location or not self._awaits_result(spot)]
 
     def _awaits_result(self, spot: Unchecked) -> bool:
-        """Whether the task still waits for a result. It does so before its first check, and after a restart while its
-        checks fail but have not yet failed often enough to overturn the saved state. In the second case the report is
-        created already expired."""
+        """Whether the task still waits for a result.
+
+        A task waits before its first check. After a restart, it also waits while its checks fail but have not yet
+        failed often enough to overturn the saved state. Such a task is recognised by its report, which has expired
+        before the time of its check.
+        """
         is_unconfirmed = spot.report is not None and spot.report.expires < spot.report.checked
         return is_unconfirmed or spot.task in self._health.pending
 
@@ -132,8 +138,11 @@ class BlindSpotWatch(Loop):
         return FIRST_REPORT_TIMEOUT if spot.place == self._location else SILENT_DELAY
 
     def _cannot_check(self, spots: Sequence[Unchecked], now: Now) -> Finding | None:
-        """The problem that locations cannot run their tasks. After its cause has gone, the problem is still reported
-        for CLEAR_DELAY, so that new checks have time to give results."""
+        """The finding for locations that cannot run their tasks.
+
+        After the cause has gone, the problem is still reported for CLEAR_DELAY, so that new checks have time to give
+        results.
+        """
         if spots:
             first = min(spots, key=lambda spot: (spot.task.address, spot.task.monitor, spot.place))
             cause = first.report.reason if first.report and _reports_unable(first, now.wall) else Reason("checks_late")
@@ -143,7 +152,7 @@ class BlindSpotWatch(Loop):
         return self._last_unable if now.monotonic - self._last_unable_at < CLEAR_DELAY else None
 
     def _silent(self, spots: BlindSpots, without_reports: Sequence[Unchecked], config: Config) -> Finding | None:
-        """The problem of locations that send no reports."""
+        """The finding for locations that send no reports."""
         silent = {spot.place for spot in without_reports}
         for agent in spots.silent & self._agents(config):
             if self._durations.has_lasted((LOCATIONS_SILENT, agent), SILENT_DELAY):
@@ -154,8 +163,10 @@ class BlindSpotWatch(Loop):
         return Finding(LOCATIONS_SILENT, Reason(LOCATIONS_SILENT, places=tuple(sorted(silent)), effect=effect), silent)
 
     def _skipped(self, spots: BlindSpots, config: Config, now: float) -> Finding | None:
-        """The problem that running agents skip a monitor. An agent does so if the monitor has fields that were added in
-        a later release than the agent's."""
+        """The finding for agents that are running but skip a monitor.
+
+        An agent skips a monitor that has fields from a later release than the agent's own.
+        """
         contacts = self._health.last_contact
         running = {agent for agent in self._agents(config) if now - contacts.get(agent, -math.inf) < CONTACT_TIMEOUT}
         locations = set()
@@ -184,7 +195,7 @@ class BlindSpotWatch(Loop):
         return config.location_documents.keys() - config.nodes.keys() - {self._location}
 
     def _cut_off(self, spots: BlindSpots, config: Config) -> Finding | None:
-        """The problem of locations that reach no server."""
+        """The finding for locations that reach no server."""
         cut_off = set()
         for location, tasks in spots.cut_off.items():
             delay = SILENT_DELAY + _lag_of_other_locations(tasks, config)
@@ -203,7 +214,7 @@ def _lag_of_other_locations(tasks: Collection[Task], config: Config) -> float:
 
 
 def _reports_unable(spot: Unchecked, now: float) -> bool:
-    """Whether the location still sends reports, which say that it cannot check."""
+    """Whether the location has a current report which says that it cannot run the check."""
     return spot.report is not None and spot.report.unable and spot.report.expires > now
 
 

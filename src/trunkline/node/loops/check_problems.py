@@ -50,7 +50,7 @@ class CheckProblems(Loop):
         self._findings: dict[LocalCause, Finding] = {}
 
     async def step(self, now: Now) -> Outcome:
-        """Reports the causes that have lasted, until they have been absent for a while."""
+        """Reports each cause that has lasted for REPORT_DELAY, until it has been absent for CLEAR_DELAY."""
         counts = self._affected()
         for cause, count in counts.items():
             self._last_seen[cause] = now.monotonic

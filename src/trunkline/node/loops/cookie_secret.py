@@ -14,7 +14,7 @@ COOKIE_LIFETIME = 3900.0
 
 
 class CookieRotation(StoreLoop):
-    """Does nothing until the first secret exists, which a node creates when it starts."""
+    """Rotates an existing secret. The first secret is not created by this loop, but by a node when it starts."""
 
     name = "cookie_secret"
     interval = 3600.0

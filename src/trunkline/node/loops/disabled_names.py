@@ -1,7 +1,7 @@
 """Reports disabled access domains that are still queried, and for which the zone has no records.
 
-The engine counts queries only for enabled access domains. So while any is disabled, this loop has the engine sample
-queries as for the query log, and looks for empty responses among the samples.
+The engine counts queries only for enabled access domains. So while any access domain is disabled, this loop makes the
+engine sample queries, as it does for the query log. The loop then looks for empty responses among the samples.
 """
 
 from __future__ import annotations
@@ -23,14 +23,14 @@ from trunkline.reasons.reason import Reason
 from trunkline.snapshot.outages import names_of
 
 MAX_SAMPLES_PER_SECOND = 200
-"""With more queries per second than this, only a part of them is sampled."""
+"""Above this many queries per second, only a part of the queries is sampled."""
 
 MAX_EXAMINED_SAMPLES = 1000
 """The maximum number of samples that are examined from one read. A query log can have many more."""
 
 CLEAR_DELAY = 300.0
-"""Seconds without an empty response after which a name no longer counts. Resolvers cache such a response, by default
-for this long."""
+"""A name is no longer reported after this many seconds without an empty response. By default, resolvers cache an empty
+response for this long."""
 
 SAMPLE_DELAY = 3.0
 """Seconds within which a sample is read from the engine."""
@@ -105,7 +105,7 @@ class DisabledNameWatch(Loop):
             await asyncio.to_thread(self._engine.sample_by_default, one_in)
 
     def _disabled_key(self, sample: Sample) -> str | None:
-        """The disabled access domain that would have answered this query, itself or as a wildcard."""
+        """The key of the disabled access domain that would have answered this query, by exact name or as a wildcard."""
         if sample.question is None or sample.steered:
             return None
         wire, type_number = sample.question
@@ -119,7 +119,7 @@ class DisabledNameWatch(Loop):
 
 
 def _is_negative(sample: Sample) -> bool:
-    """Whether a response without answers says that there are no records. False if a rate limit has dropped it."""
+    """Whether a response without answers says that there are no records. False if a rate limit dropped the response."""
     return sample.code == dns.rcode.NXDOMAIN or (sample.code == dns.rcode.NOERROR and sample.size > 0)
 
 

@@ -16,8 +16,10 @@ CLEAR_DELAY = 60.0
 
 
 class DnstapWatch(Loop):
-    """Reports a loss at once. An error is reported only if two steps in a row find one, so that a quick restart of the
-    receiver causes no alert."""
+    """Reports lost messages at once, and write errors if they last.
+
+    An error is reported only if two steps in a row find one, so that a quick restart of the receiver causes no alert.
+    """
 
     name = "dnstap"
     interval = 2.0
@@ -50,7 +52,7 @@ class DnstapWatch(Loop):
             cause = _cause_of(status) if status.error else Reason("dnstap_behind")
             count = status.lost - self._lost_before_problem
             reason = Reason("dnstap_lost", destination=destination, count=count, cause=cause)
-            # The further subject "lost" causes a new alert, even if one was sent about waiting messages.
+            # The additional subject "lost" causes a new alert, even if an alert about waiting messages was sent.
             return Outcome(findings=[Finding(DNSTAP, reason, ("waiting", "lost"))])
         self._lost_before_problem = status.lost
         if is_failing:

@@ -1,4 +1,4 @@
-"""Deletes the tokens of users whose sign-in has expired, or whose provider the settings no longer name.
+"""Deletes the tokens of users whose sign-in has expired, or whose provider is no longer in the settings.
 
 Tokens that an admin has created stay in the list.
 """
@@ -10,7 +10,7 @@ from trunkline.documents.token import Token
 from trunkline.node.loops.loop import DerivedChange, Now, Outcome, StoreLoop, Trigger
 
 GRACE_PERIOD = 86_400.0
-"""Seconds that an expired token stays, so that its user learns that it has expired, and was not revoked."""
+"""Seconds for which an expired token is kept, so that its user is told that it has expired, not that it was revoked."""
 
 
 class ExpiredSignIns(StoreLoop):

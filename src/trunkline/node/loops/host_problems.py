@@ -32,7 +32,7 @@ class HostProblems(Loop):
         self._hosts = hosts
 
     async def step(self, now: Now) -> Outcome:
-        """Reports all hosts in one problem, with the first cause of each."""
+        """Reports all unresolved hosts in a single problem, with the first cause for each host."""
         causes: dict[str, Reason] = {}
         for host in sorted(self._hosts.incomplete):
             if not self._hosts.usage[host].names:
@@ -52,7 +52,8 @@ class HostProblems(Loop):
             first = min(failed, key=lambda lookup: (lookup.line, lookup.location))
             code = "lookup_fails" if resolution.results else "lookup_never_worked"
             yield Reason(code, host=host.name, location=first.location, line=first.line or None, cause=first.failure)
-        # For an address, its status shows that the host has no IP addresses. An ALIAS record has no status.
+        # A host without IP addresses is reported only for ALIAS records, which have no status. The status of a
+        # flattened address already shows that fault.
         if self._hosts.usage[host].has_alias:
             has_ipv6 = bool(self._hosts.resolutions.of(host._replace(type="AAAA")).ips)
             for _, result in resolution.results:

@@ -1,4 +1,4 @@
-"""Finds the lines of locations from their addresses. All nodes need the same lines, so these are stored."""
+"""Finds the lines of locations from their IP addresses, and stores the lines, because all nodes must agree on them."""
 
 from __future__ import annotations
 
@@ -16,8 +16,8 @@ from trunkline.node.store_session import StoreSession
 from trunkline.runtime.addresses import machine_addresses
 
 MIN_MOVE_INTERVAL = 600.0
-"""Seconds after a change of a location's address during which further changes are ignored. An agent with several
-addresses may use them in turn."""
+"""After a location's address has changed, further changes are ignored for this many seconds. The reason is that an
+agent with several addresses may use them in turn."""
 
 LinesByLocation = Mapping[str, tuple[str, ...]]
 
@@ -60,7 +60,7 @@ class LocationLines(Loop):
             self.due.set()
 
     async def step(self, now: Now) -> Outcome:
-        """Looks up all locations, because the line table may have changed too."""
+        """Looks up the lines of all locations, even of those that have not moved: the line table may have changed."""
         if not self._publisher.compiled.config.revision:
             return Outcome()
         config = self._documents.config

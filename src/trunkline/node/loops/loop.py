@@ -45,7 +45,7 @@ class Now(NamedTuple):
     monotonic: float
     """Seconds on a clock that is never adjusted."""
     earliest: float | None = None
-    """Seconds since the epoch at the node whose clock is furthest behind; None while other clocks are unknown."""
+    """The `wall` time of the node whose clock is furthest behind; None while the clocks of other nodes are unknown."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,8 +62,8 @@ class DerivedChange:
     is_urgent: bool = False
     """Answers depend on the change, so it takes effect on this node even if the store cannot be written."""
     waits_for_rollout: bool = False
-    """During a staged rollout, a document of this change is not written while the documents that it is derived from are
-    still waiting to be applied on this node."""
+    """Whether the change waits during a staged rollout. A document of the change is then written only after this node
+    has applied the documents that it is derived from."""
     author: str = SYSTEM_USER
 
 
@@ -73,7 +73,7 @@ class Outcome:
 
     change: DerivedChange | None = None
     on_written: Callable[[], None] | None = None
-    """Called when `change` is in effect, even if it is empty. A loop notes here which work is done."""
+    """Called when `change` is in effect, even if the change is empty. A loop uses it to note which work is done."""
     findings: Sequence[Finding] = ()
     """All problems that the loop sees now. A problem that the previous step listed ends if it is not listed again."""
     due_in: float | None = None
@@ -81,7 +81,7 @@ class Outcome:
 
 
 class Loop(ABC):
-    """Takes a step when the node starts, after its triggers, at its interval, and when its last outcome is due."""
+    """A loop takes a step when the node starts, after its triggers, at its interval, and after `Outcome.due_in`."""
 
     name: ClassVar[str]
     """Identifies the loop in the log and in problems."""

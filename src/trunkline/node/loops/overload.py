@@ -28,9 +28,11 @@ as one problem."""
 
 
 class OverloadWatch(Loop):
-    """Reports addresses above their capacity. A load is the queries of the last minute, divided among the addresses
-    as the current answers would divide them; see Load for the nodes whose queries count. `stated` returns the
-    overloads that servers state themselves."""
+    """Reports addresses whose load is above their capacity.
+
+    To find the loads, the queries of the last minute are divided among the addresses according to the current answers.
+    See Load for the nodes whose queries count. `stated` returns the overloads that servers state themselves.
+    """
 
     name = "overload"
     interval = 2.0
@@ -98,7 +100,7 @@ class OverloadWatch(Loop):
 
 
 class LostQueryWatch(Loop):
-    """Reports that queries are lost because they arrive too fast, if two steps in a row find new losses."""
+    """Reports queries that are lost because they arrive too fast. Two steps in a row must find new losses."""
 
     name = "lost_queries"
     interval = 2.0

@@ -29,7 +29,7 @@ class OverrideEnds(Loop):
     The start and expiry times in an override come from another node's clock. That clock, or this node's, may be wrong.
     So the node uses only the duration between the two times, and counts it from the moment it first sees the override.
 
-    An override is identified by its start, which stays the same when the address is renamed or an end is added.
+    An override is identified by its start time, which stays the same if the address is renamed or an expiry is added.
     """
 
     name = "override_ends"
@@ -91,8 +91,9 @@ class SilenceEnds(OverrideEnds):
 
 
 class MaintenanceStarts(Loop):
-    """Turns each occurrence of planned maintenance into an override that drains the address. This happens when the
-    start time has been reached on all nodes, that is, on the clock that is furthest behind.
+    """Turns each occurrence of planned maintenance into an override that drains the address.
+
+    The override is written when all nodes have reached the start time, so the clock that is furthest behind decides.
 
     The same write moves a series to its next occurrence, or deletes maintenance that does not repeat. So an occurrence
     starts only once, whichever node is first, and stays ended if an operator ends it.
@@ -106,7 +107,7 @@ class MaintenanceStarts(Loop):
         self._documents = documents
 
     async def step(self, now: Now) -> Outcome:
-        """Finds the maintenance that starts now, and when the next one will."""
+        """Finds the maintenance that starts now, and the time until the next start."""
         config = self._documents.config
         clock = now.earliest or now.wall
         remaining = {name: planned.upcoming.starts - clock for name, planned in config.maintenance.items()}

@@ -1,4 +1,7 @@
-"""Reports messages that are dropped at the addresses for proxies. Their senders get no response that could say why."""
+"""Reports messages that are dropped at the listening addresses for proxies.
+
+The sender of such a message gets no response, so it cannot learn why the message was dropped.
+"""
 
 from __future__ import annotations
 
@@ -24,8 +27,10 @@ class _RecentDrop:
 
 
 class ProxyDropWatch(Loop):
-    """Logs the first drop of each cause. A cause is reported as a problem only if a later step finds more drops, so
-    that a stray packet causes no alert."""
+    """Logs the first drop for each cause, and reports causes that recur.
+
+    A cause is reported as a problem only if a later step finds more drops, so that a stray packet causes no alert.
+    """
 
     name = "proxy_drops"
     interval = 2.0

@@ -1,4 +1,4 @@
-"""Takes the readings of this node's queries that are sent to the other nodes."""
+"""Takes readings of this node's query counts. The readings are sent to the other nodes."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from trunkline.node.query_rates import MAX_SAMPLE_AGE, MIN_COUNTED_SECONDS
 from trunkline.node.query_sum import MAX_READING_INTERVAL, QuerySum, Reading, within_limit
 
 COUNTERS_PER_SECOND = 20_000
-"""Large readings are taken less often, so that a node sends no more counters than this to another node."""
+"""The most counters that a node sends to another node per second. So large readings are taken less often."""
 
 
 class QueryReadings(Loop):

@@ -59,8 +59,9 @@ class Rankings(Loop):
         return Outcome(change)
 
     def ranker(self, now: float, assumed: ReportsByTask | None = None) -> Ranker:
-        """A ranker with the current response times and health. `now` is a monotonic time. The `assumed` reports replace
-        the real reports in deciding which servers a line reaches.
+        """A ranker with the current response times and health. `now` is a monotonic time.
+
+        If there are `assumed` reports, they are used in place of the real ones to decide which servers a line reaches.
 
         While the brake holds changes, the order must not change either, because the held servers have no response time.
         """
@@ -73,8 +74,11 @@ class Rankings(Loop):
         status_of = cache(partial(self._status_by_line, config, lines, assumed or {}))
 
         def reaches(address: str, line: str) -> bool:
-            """Whether the locations on the line reach the address. Also True with health by line, and if the address is
-            down on all lines: in both cases the availability already excludes the address where it is down."""
+            """Whether the locations on the line reach the address.
+
+            The result is always True if `settings.by_line` is on, or if the address is down on all lines. In both
+            cases the availability already excludes the address where it is down.
+            """
             if config.settings.by_line or not status_of(address).is_split:
                 return True
             return status_of(address).on(chain(line)).available

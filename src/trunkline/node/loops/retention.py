@@ -10,7 +10,7 @@ DAY = 86_400.0
 
 
 class Retention(StoreLoop):
-    """Logs and history are not documents, so the step itself deletes their entries."""
+    """Deletes old entries directly in the store. It returns no change, because logs and history are not documents."""
 
     name = "retention"
     interval = 3600.0

@@ -73,9 +73,10 @@ class LoopRunner:
                 loop.due.set()
 
     async def run(self, *, with_store: bool = False) -> None:
-        """Runs loops until cancelled: with `with_store` the loops that need the store, otherwise all other loops.
+        """Runs loops until cancelled.
 
-        With `with_store`, raises StoreUnreadable if the store can no longer be read.
+        If `with_store` is True, runs the loops that need the store, and raises StoreUnreadable when the store can no
+        longer be read. Otherwise runs the loops that do not need the store.
         """
         try:
             async with asyncio.TaskGroup() as group:
@@ -152,7 +153,7 @@ class LoopRunner:
             self._report_failing()
 
     def _note_success(self, loop: Loop) -> None:
-        del self._failures_in_a_row[loop.name]
+        del self._failures_in_a_row[loop.name]  # a Counter ignores a missing key
         if self._failing.pop(loop.name, None):
             self._report_failing()
 

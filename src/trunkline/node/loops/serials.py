@@ -25,7 +25,7 @@ class SerialCorrections(StoreLoop):
     def __init__(self, documents: StoreSession, *, lacks_writes: bool = False) -> None:
         super().__init__(documents)
         self.lacks_writes = lacks_writes
-        """The store was restored, so that its last writes are missing."""
+        """Whether the store was restored from a backup, and so lacks its last writes."""
         self._last_correct: Config | None = None
 
     def note_documents(self, config: Config) -> None:
@@ -39,7 +39,7 @@ class SerialCorrections(StoreLoop):
         self._last_correct = config
 
     async def step(self, now: Now) -> Outcome:
-        """Finds the next correction. Its write triggers another step, until none is left."""
+        """Finds the next correction. Writing it triggers another step, until no correction is left."""
         before = self._last_correct or Config()
         after = self._documents.config
         zone_count = 0 if after.zones is before.zones else len(after.zones)

@@ -1,5 +1,7 @@
 """Creates the keys of signed zones, announces new keys to the parent, and deletes keys that are no longer needed.
-Reports moves between providers that take too long."""
+
+Also reports zones whose move from one provider to another takes too long.
+"""
 
 from __future__ import annotations
 

@@ -18,11 +18,12 @@ from trunkline.runtime.threads import off_loop
 from trunkline.snapshot.spill_steps import Pacer
 
 IDLE_INTERVAL = 10.0
-"""Seconds between two decisions while no clients spill over. They change no answer, and only prepare for a failure."""
+"""Seconds between two decisions while no clients spill over. Such decisions change no answer, and only prepare for a
+failure."""
 
 FOLLOW_INCREASES_AFTER = 300.0
-"""Seconds for which the demand stays as it is while the figures of a node are missing. After that it may rise, because
-the true demand is at least what the remaining nodes count."""
+"""While the figures of a node are missing, the demand stays unchanged for this many seconds. After that the demand may
+rise, because the true demand is at least what the remaining nodes count."""
 
 
 class DemandSteps(Loop):
@@ -104,8 +105,8 @@ class DemandSteps(Loop):
 def _at_least(measured: Rates, agreed: Rates) -> Rates:
     """The higher of the measured and the agreed rate, for each line of each access domain.
 
-    If the lines of an access domain have changed, the rates cannot be compared by line. The side with the higher sum is
-    then kept as a whole.
+    If the lines of an access domain have changed, its rates cannot be compared by line. Then either all its measured
+    rates or all its agreed rates are kept, whichever have the higher sum.
     """
     measured_lines = Demand(measured).lines_by_key
     agreed_lines = Demand(agreed).lines_by_key
@@ -125,8 +126,10 @@ def _total_rate(rates: Rates) -> float:
 
 
 class SpillPreparation(Loop):
-    """Finds in advance the addresses to which clients can spill over. A failover then has to find them only for the
-    names that use the failed server."""
+    """Finds in advance the addresses to which clients can spill over.
+
+    A failover then has to repeat this search only for the names that use the failed server.
+    """
 
     name = "spill_preparation"
     triggers = frozenset({Trigger.PUBLICATION})
@@ -170,8 +173,11 @@ class MissingDemandWatch(Loop):
 
 
 class SpillWatch(Loop):
-    """Reports that spill-over moves clients. Its start, each further full address and its end cause an alert; other
-    changes of the shares do not."""
+    """Reports that spill-over moves clients.
+
+    An alert is sent when spill-over starts, when another address becomes full, and when spill-over ends. Other changes
+    of the shares cause no alert.
+    """
 
     name = "spills"
     interval = 1.0

@@ -27,8 +27,8 @@ OVERLOAD_INTERVALS = 1.5
 """An overload must also last for this many intervals of the monitor, so that a second check has confirmed it."""
 
 IGNORED_INTERVALS = 2
-"""An invalid figure is reported for this many more intervals of its monitor. So a server that sends one now and then
-causes a single problem."""
+"""After an invalid figure was last seen, it is still reported for this many intervals of its monitor. So a server that
+sends an invalid figure now and then causes a single problem."""
 
 MAX_NAMED_FIGURES = 5
 """The maximum number of ignored figures that the problem lists."""
@@ -38,14 +38,14 @@ class _Ignored(NamedTuple):
     reason: Reason
     header: str | None
     until: float
-    """The end of the problem unless it is seen again, on the monotonic clock."""
+    """The monotonic time at which the problem ends, unless it is seen again before."""
 
 
 class StatedLoads(Loop):
     """Keeps the utilisation of each address, and reports the figures that are ignored.
 
-    `on_change` is called with the addresses whose status now shows something else. The public attributes are replaced
-    and never modified, so any thread may read them.
+    `on_change` is called with the addresses for which the figures that users see have changed. The public attributes
+    are replaced and never modified, so any thread may read them.
     """
 
     name = "stated_loads"

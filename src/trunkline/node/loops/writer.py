@@ -30,8 +30,11 @@ class DerivedWriter:
     """Writes edits with a reason and an author, and returns when the node's documents include them."""
 
     async def write(self, change: DerivedChange) -> bool:
-        """Writes a change. Returns False, and changes nothing, if another writer has modified one of its documents
-        since `change.base`."""
+        """Writes a change.
+
+        If another writer has modified one of the change's documents since `change.base`, changes nothing and returns
+        False.
+        """
         if change.waits_for_rollout:
             change = self._without_delayed(change)
         if not (change.put or change.deleted):
