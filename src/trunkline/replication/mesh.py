@@ -114,7 +114,8 @@ def _connect(secret: str, url: str) -> RemoteNode:
 
 
 async def make_offered_writes(node: Node) -> None:
-    """Makes the writes that nodes far from etcd offer, until cancelled. If a write fails, its own node retries it.
+    """Makes writes on behalf of nodes that are far from etcd, until cancelled. Such a node offers its write to the
+    other nodes, and retries the write if it fails.
 
     Offered writes do not wait for the lock `node.writing`, because this node's own writes would always get it first.
     """
@@ -142,7 +143,7 @@ async def _make_offered_write(node: Node, request: WriteRequest) -> None:
 
 
 async def report_compaction(node: Node) -> None:
-    """Reports a problem while etcd keeps history that this node may not remove, until cancelled."""
+    """Runs until cancelled. Reports a problem while etcd keeps history that this node is not allowed to remove."""
     while True:
         if source := _etcd_of(node):
             node.problems.note(NOT_COMPACTED, source.shared.checkpoints.compaction.problem)

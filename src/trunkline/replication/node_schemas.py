@@ -1,4 +1,4 @@
-"""Which schema each node has, so that no write leaves a node of an older release unable to follow.
+"""Tracks the schema of each node, so that nothing is written that a node of an older release cannot read.
 
 A node announces its schema in two ways. It stores a NodeSchema object, which others can read even while the node is
 unreachable. And it sends a digest of the schema in its status. If a status has no digest, the node runs a release that
@@ -52,8 +52,11 @@ class NodeSchemas:
             self._revisions_without_digest[member.name] = member.revision
 
     def announcement(self, name: str) -> NodeSchema | None:
-        """The NodeSchema object to store for the node `name`. None if it is stored already, or if that node is another
-        node whose schema differs from this node's."""
+        """The NodeSchema object to store for the node `name`; None if the object is stored already.
+
+        This node can describe only its own schema. So the result is also None if `name` is another node that has not
+        reported the same schema.
+        """
         schema = own_schema()
         if name != self._node.place and self._digests.get(name) != schema.digest:
             return None
@@ -83,7 +86,7 @@ class NodeSchemas:
         return all(feature in schema.features for schema in self._differing_schemas().values())
 
     def supports(self, name: str, feature: str) -> bool:
-        """Whether another node is listed in the configuration, and has a feature."""
+        """Whether the node `name` is listed in the configuration and has this feature."""
         if name not in self._node.config.nodes:
             return False
         return feature in self._differing_schemas().get(name, own_schema()).features
@@ -153,7 +156,7 @@ class NodeSchemas:
 
 
 def _alias_field(document: Document | None) -> str:
-    """The path of an ALIAS record in a zone; empty for a zone without any, and for other objects."""
+    """The path of one ALIAS record in a zone. Empty if the zone has no ALIAS record, or if the object is not a zone."""
     aliases = document.aliases.values() if isinstance(document, Zone) else ()
     return min((alias.field for alias in aliases), default="")
 

@@ -1,5 +1,5 @@
-"""Forwards NOTIFY messages to the one node that transfers secondary zones for the cluster. They travel in the status
-that each node sends."""
+"""Forwards NOTIFY messages to the one node that transfers secondary zones for the cluster. The messages travel in the
+status that each node sends."""
 
 from __future__ import annotations
 
@@ -18,8 +18,11 @@ MAX_ZONES = 100
 
 
 class NotifiedZones:
-    """On the node that transfers the zones, calls `compare` with each zone for which any node got a NOTIFY. That node
-    is the one that also sends the alerts. `compare` checks the zone's serial at its primary server."""
+    """Calls `compare` with each zone for which any node got a NOTIFY. `compare` checks the zone's serial at its primary
+    server.
+
+    The call is made only on the node that sends the alerts, because that node also transfers the zones.
+    """
 
     def __init__(self, node: Node, members: Members, compare: Callable[[str], None]) -> None:
         self._node = node

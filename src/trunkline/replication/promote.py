@@ -27,9 +27,9 @@ TAKEOVER_TIMEOUT = 30.0
 async def promote(node: Node, members: Members, name: str, *, force: bool) -> Promoted:
     """Makes the node `name` the primary.
 
-    If the present primary cannot be reached, this must run on the node `name` itself, which then copies from the other
-    nodes the writes that it lacks. With `force`, the promotion continues even if the present primary refuses, or if
-    some writes cannot be copied.
+    If the present primary cannot be reached, this function must run on the node `name` itself. That node then copies
+    its missing writes from the other nodes. With `force`, the promotion continues even if the present primary refuses,
+    or if some writes cannot be copied.
     """
     roles = roles_of(node)
     if not roles.is_primary and name != node.place:  # this node is not involved, so it forwards the request
@@ -56,7 +56,7 @@ def roles_of(node: Node) -> NodeRoles:
 
 
 async def _hand_over(node: Node, members: Members, roles: NodeRoles, name: str) -> Revision:
-    """Hands the role of primary from this node to the node `name`. When this returns, that node makes the writes."""
+    """Hands the role of primary from this node to the node `name`. Afterwards, that node makes the writes."""
     successor = next((member for member in members.present() if member.name == name), None)
     if successor is None:
         raise NotFound(f"there is no node {name}: `trunkline show nodes` lists them")
@@ -74,7 +74,8 @@ async def _hand_over(node: Node, members: Members, roles: NodeRoles, name: str) 
     except TrunklineError as error:
         raise Conflict(f"{name} cannot become the primary: {error}") from error
     promotion = _next_promotion(roles.promotion, name, url)
-    # A node of an older release takes over without asking. Resuming as the primary could then result in two primaries.
+    # The fallback lets this node resume as the primary. There is none if the successor runs an older release: such a
+    # node takes over without asking, so resuming could result in two primaries.
     fallback = _next_promotion(promotion, node.place, members.url) if successor.asks_to_take_over else None
     revision = await roles.hand_over(promotion, fallback)
     await node.revisions.wait_for(revision, published=False)
@@ -82,8 +83,10 @@ async def _hand_over(node: Node, members: Members, roles: NodeRoles, name: str) 
 
 
 async def _has_handed_over(roles: NodeRoles, name: str, *, force: bool) -> bool:
-    """Asks the primary to hand over to this node. Returns False if the primary is gone, or if it refuses and `force`
-    is set."""
+    """Asks the primary to hand over to this node, and returns True once this node is the primary.
+
+    Returns False if the primary is gone. If the primary refuses, raises Conflict, or returns False with `force`.
+    """
     if not roles.position.url:
         return False
     primary = roles.primary
@@ -207,15 +210,16 @@ class OtherNodes:
         for promotion in await self._ask(lambda other: other.exchange_promotion(self._roles.promotion)):
             if promotion and promotion.replaces(newest):
                 newest = promotion
-        # This comes last, because `force` drops nodes with another history, which must still learn of the promotion.
+        # The histories are checked last. With `force`, the check drops nodes whose history differs, and these nodes
+        # must have exchanged the promotion before that.
         await self._ask(self._require_common_history)
         return newest
 
     async def take_writes(self, promotion: Promotion) -> None:
         """Copies all writes that this node lacks. Call it before `promotion` is written.
 
-        The other nodes learn of the promotion first. They then stop copying from the former primary, which they may
-        still reach although this node cannot.
+        The other nodes are told of the promotion first, so that they stop copying from the former primary. They may
+        still be able to reach the former primary, although this node cannot.
         """
         if promotion.url:
             messages = [other.exchange_promotion(promotion) for other in self._nodes.values()]

@@ -61,7 +61,7 @@ LARGE_TIMEOUT = 60.0
 """The timeout of requests that transfer all documents or a line table."""
 
 PROMOTE_TIMEOUT = 30.0
-"""The timeout of a request for a handover. It is longer than the primary waits for its successor."""
+"""The timeout of a request for a handover. It exceeds the time for which the primary waits for its successor."""
 
 ROLE_TIMEOUT = 2.0
 """The timeout of requests about which node is the primary."""
@@ -91,8 +91,8 @@ class RemoteNode:
         self.url = url
         self.name = f"the node at {shown_url(url)}"
         self.diff_base: SqliteStore | None = None
-        """This node's copy of the other node's documents. If it is set, `write` sends large objects as diffs from
-        it."""
+        """This node's copy of the other node's documents. If it is set, `write` sends each large object as a diff
+        against the version in this copy."""
         self._http = HttpConnection(url, token, timeout=TIMEOUT)
         self._long_poll = HttpConnection(url, token, timeout=2 * LONG_POLL_SECONDS)
         self._large_transfers = HttpConnection(url, token, timeout=LARGE_TIMEOUT)
@@ -188,9 +188,12 @@ class RemoteNode:
         return await self._send_promotion(promotion, {})
 
     async def take_over(self, promotion: Promotion) -> Promotion | None:
-        """Asks the former primary whether this node may replace it. Returns the newest promotion that it knows:
-        `promotion` if it agrees. An older release ignores the header, which is safe, because it never resumes as the
-        primary by itself."""
+        """Asks the former primary whether this node may replace it.
+
+        Returns the newest promotion that the former primary knows, which is `promotion` if it agrees. A node of an
+        older release ignores TAKE_OVER_HEADER. That is safe, because such a node never resumes as the primary by
+        itself.
+        """
         return await self._send_promotion(promotion, {TAKE_OVER_HEADER: "yes"})
 
     async def _send_promotion(self, promotion: Promotion | None, extra_headers: Mapping[str, str]) -> Promotion | None:
@@ -240,14 +243,14 @@ class RemoteNode:
         return await self._request(self._long_poll, REPORTS, "GET", "/reports", params=query)
 
     async def demand_news(self, known: KnownDemand) -> DemandNews:
-        """What the other node has beyond `known`; waits for some time if it has nothing newer yet."""
+        """The other node's demand figures that are newer than `known`; waits for some time if there are none yet."""
         options = {"content": KNOWN_DEMAND.dump_json(known), "params": {"wait": LONG_POLL_SECONDS}}
         return await self._request(
             self._long_poll, DEMAND_NEWS, "POST", "/demand/news", headers=JSON_CONTENT, **options
         )
 
     async def send_demand(self, news: DemandNews) -> KnownDemand:
-        """Sends news to a node that cannot fetch them. Returns what that node has afterwards."""
+        """Sends new demand figures to a node that cannot fetch them. Returns which figures that node has afterwards."""
         content = await asyncio.to_thread(DEMAND_NEWS.dump_json, news)
         return await self._request(self._http, KNOWN_DEMAND, "POST", "/demand", content=content, headers=JSON_CONTENT)
 

@@ -1,5 +1,5 @@
 """The loops of a primary or a replica. The node exchanges reports with the other nodes. It also sends them the last
-promotion, so that a primary learns if it was replaced while it was away."""
+promotion, so that a primary that was replaced while it was away learns of that."""
 
 from __future__ import annotations
 
@@ -107,8 +107,8 @@ class ReplicaSet:
                     await asyncio.wait({exchange_task})
 
     async def _exchange_with_replicas(self) -> None:
-        """Exchanges reports and status with the other replicas. If the primary is gone, the replicas then still give
-        the same answers, and only one of them sends alerts."""
+        """Exchanges reports and status with the other replicas. So even if the primary is gone, the replicas give the
+        same answers, and only one replica sends alerts."""
         await Exchanges(self._node, self._members, self._members.url, self._connect, self._not_exchanged_with).run()
 
     def _not_exchanged_with(self) -> frozenset[str]:
@@ -148,8 +148,11 @@ class ReplicaSet:
         return self._connections[url]
 
     async def _announce_primary(self) -> None:
-        """Sends the status of a primary to the other nodes, so that a second primary is noticed: the clone of a virtual
-        machine, or a node that was restored elsewhere. Replicas send their status in any case."""
+        """While this node is the primary, sends its status to the other nodes, so that a second primary is noticed.
+
+        A second primary may be the clone of a virtual machine, or a node that was restored elsewhere. Replicas do not
+        need this loop, because they already send their status in their exchanges.
+        """
         while True:
             if (await self._roles()).is_primary:
                 status = self._members.this()

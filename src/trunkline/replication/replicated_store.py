@@ -1,4 +1,4 @@
-"""The store of a node: a local store, and the source (the primary or etcd) that it copies unless it is the primary.
+"""The store of a node. Unless the node is the primary, its local store is a copy of a source: the primary or etcd.
 
 makes all writes ◄── promotions, see roles.py ──► follows the source ◄──► refuses writes while the source fails
                                                      │          ▲
@@ -60,11 +60,12 @@ class Roles(Protocol):
 
 
 class ReplicatedStore:
-    """Implements Store. It reads from the `local` store, whose file has the same format in every mode: a node that is
-    started without a source continues with the documents in the file.
+    """Implements Store. All reads use the `local` store. Its file has the same format with and without a source, so a
+    node that is restarted without a source continues with the documents in the file.
 
-    While there is a `source`, all writes go to the source, and `local` is a copy of its documents, without logs. So the
-    node can start and answer while the source is not available. `roles` is None if all nodes are equal.
+    While there is a `source`, all writes go to the source, and `local` is a copy of the source's documents. Logs are
+    not copied. Because of the copy, the node can start and answer while the source is not available. `roles` is None if
+    all nodes are equal.
     """
 
     def __init__(self, local: SqliteStore) -> None:
@@ -87,7 +88,7 @@ class ReplicatedStore:
         self.used_keys_between = local.used_keys_between
         self.newest_used_keys = local.newest_used_keys
         self.writable = asyncio.Event()
-        """Writes wait while this is not set, such as during a promotion."""
+        """Writes wait until this event is set. It is cleared during a promotion, for example."""
         self.writable.set()
         self.refusal: Reason | None = None
         """Why this node accepts no writes, whatever the source says."""
@@ -95,7 +96,7 @@ class ReplicatedStore:
         self._follow_failure: Reason | None = None
         """Why the source cannot be followed now."""
         self._open_requests = 0
-        """How many calls for writes are waiting for the source."""
+        """How many calls of `_call_source` are waiting for a response."""
         self._is_source_unreachable = False
         self._last_error: Reason | None = None
         self._last_error_until = 0.0
@@ -208,7 +209,7 @@ class ReplicatedStore:
         return deadline(seconds, timed_out)
 
     async def _call_source(self, method: Callable[P, Awaitable[T]], *args: P.args, **kwargs: P.kwargs) -> T:
-        """Calls a method of the source. Raises Conflict, or StoreNotWritable for all other errors."""
+        """Calls a method of the source. Passes on a Conflict, and turns the other errors into StoreNotWritable."""
         self.refuse_if_failing()
         self._open_requests += 1
         try:
@@ -280,7 +281,7 @@ class ReplicatedStore:
             await self.start()
 
     async def copy_again(self) -> None:
-        """Copies all documents again, if this node does not make the writes. Raises the errors of the source."""
+        """If there is a source, copies all of its documents again. Errors of the source are passed on."""
         if self.source:
             await self.local_copy.replace(await self.source.copy())
 
@@ -339,8 +340,8 @@ class ReplicatedStore:
         self._follow_failure = failure
 
     async def _complete_history(self) -> None:
-        """Copies the writes that were made before this node's first copy, so that rollbacks can go just as far back if
-        this node becomes the primary."""
+        """Copies the writes that were made before this node's first copy. If this node becomes the primary, rollbacks
+        can then go as far back as at the former primary."""
         source = self.source
         while source:
             await self.local_copy.lacks_history.wait()

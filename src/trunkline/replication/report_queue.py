@@ -35,7 +35,7 @@ class ReportQueue:
         self._serial_offsets: dict[str, int] = {}
 
     def put(self, news: Collection[News]) -> None:
-        """Adds reports, lookups and offsets of serials. Each replaces an earlier one about the same thing."""
+        """Adds reports, lookups and serial offsets. A new item replaces the queued item about the same subject."""
         for item in news:
             match item:
                 case Report() if item.unable or item.state is not TaskState.NO_DATA:
@@ -99,15 +99,18 @@ def current_reports(node: Node) -> list[News]:
 
 
 def _may_still_decide(report: Report, config: Config, now: float) -> bool:
-    """Whether an expired report may still decide for its line, because of `by_line` or the policy `fastest`. A node
-    that has just joined needs such a report too."""
+    """Whether an expired report may still affect the answers for the clients on its location's line. That is possible
+    with `by_line` or the policy `fastest`. A node that has just joined needs such a report too."""
     do_lines_decide = config.settings.by_line or bool(config.rankings)
     return do_lines_decide and now - report.checked < config.settings.stale_seconds
 
 
 def _expiry_at_others(report: Report, config: Config) -> float:
-    """When a report stops counting at other nodes. At this node it may count for longer, because after a restart
-    the saved reports get a new expiry time, which bridges the time until the locations report again."""
+    """The time at which a report stops counting at other nodes.
+
+    At this node, the report may count for longer. After a restart, the saved reports get a new expiry time, so that
+    they last until the locations report again.
+    """
     monitor = config.monitors.get(report.task.monitor)
     if monitor is None or report.unable or not report.checked:
         return report.expires

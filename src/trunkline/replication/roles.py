@@ -39,8 +39,11 @@ class Position:
 
 
 def position_of(node: str, follow: str, promotion: Promotion | None) -> Position:
-    """The position of the node named `node`, according to the last promotion. If there was no promotion yet, the node
-    is a replica if it was started with `serve --follow`, whose URL is `follow`."""
+    """The position of the node named `node`, according to the last promotion.
+
+    `follow` is the URL in `serve --follow`, or empty. Before the first promotion, a node with such a URL is a replica,
+    and a node without one is the primary.
+    """
     if promotion is None:
         return Position(NodeRole.REPLICA, follow) if follow else Position(NodeRole.PRIMARY)
     if promotion.node == node:
@@ -49,7 +52,7 @@ def position_of(node: str, follow: str, promotion: Promotion | None) -> Position
 
 
 class NodeRoles:
-    """Which node is the primary, as the node of a `store` knows it.
+    """What this node knows about which node is the primary.
 
     primary ─── another node was promoted ──► replica ─── the last write names this node ──► taking over
        ▲                                         ▲                                                │
@@ -101,9 +104,12 @@ class NodeRoles:
         await self.store.start()
 
     async def _confirm(self, urls: Mapping[str, str]) -> None:
-        """Asks the other nodes for newer documents, and then lets writes begin after CONFIRMATION_DELAY, even if some
-        nodes are silent. Without the question, a primary that was restored from a backup would at once make writes that
-        conflict with theirs."""
+        """Asks the other nodes whether they have newer documents. Writes begin CONFIRMATION_DELAY later, even if some
+        nodes are silent.
+
+        Without this check, a primary that was restored from a backup would at once make writes that conflict with the
+        history of the other nodes.
+        """
         try:
             others = {name: self.node_at(url) for name, url in urls.items() if url and name != self.node}
             await self.compare(others)
@@ -157,9 +163,11 @@ class NodeRoles:
     async def hand_over(self, promotion: Promotion, fallback: Promotion | None) -> Revision:
         """Makes another node the primary.
 
-        The promotion is the last write of this node; later writes wait until the other node has taken over. If that
-        does not happen in time, this raises Conflict. `fallback` is a promotion of this node, which it then writes to
-        remain the primary. If `fallback` is None, the other node may still take over at any later time.
+        The promotion is the last write of this node; later writes wait until the other node has taken over.
+
+        Raises Conflict if the other node does not take over in time. In that case, this node first writes `fallback`, a
+        promotion that makes it the primary again. If `fallback` is None, the other node may still take over at any
+        later time.
         """
         async with self._changing():
             revision = await self._write_promotion(promotion)
@@ -222,9 +230,11 @@ class NodeRoles:
         return revision
 
     async def _serial_skip(self, promotion: Promotion) -> SerialSkip:
-        """The SerialSkip to write together with a promotion. Unless the former primary handed over, the SOA serials are
-        increased: that node may have made writes that this node lacks, and published other records under the next
-        serials."""
+        """The SerialSkip to write together with a promotion.
+
+        The SOA serials are increased if the former primary did not hand over. It may then have made writes that this
+        node lacks, and so have used the next serials for other records.
+        """
         stored = (await self.store.read(SerialSkip.kind)).documents
         skip = SerialSkip.model_validate(stored[0].body) if stored else NO_SKIP
         is_handed_over = promotion.node != self.node
@@ -274,9 +284,11 @@ class NodeRoles:
             self._successor = promotion
 
     async def _confirmed_by_former(self, promotion: Promotion) -> Promotion:
-        """Asks the former primary whether this node may take over, and returns the promotion that counts. If this node
-        asks too late, the former primary has resumed. Writes wait for the response, because the former primary would
-        only send them back to this node."""
+        """Asks the former primary whether this node may take over, and returns the promotion that counts.
+
+        If this node asks too late, the former primary has resumed its role, and the result is that node's promotion.
+        Writes wait until the response arrives, because the former primary would only send them back to this node.
+        """
         self.store.writable.clear()
         try:
             confirmed = await self.primary.take_over(promotion)
@@ -308,8 +320,11 @@ class NodeRoles:
                 self._ahead[name] = await self._revision_ahead(other)
 
     async def _revision_ahead(self, other: RemoteNode) -> Revision:
-        """The revision of another node if it has newer writes that count; otherwise 0. A node that has missed the last
-        promotion may still have writes that it is about to give up, and these do not count."""
+        """The revision of another node if that node is ahead of this node; otherwise 0.
+
+        A node that has missed the last promotion does not count as ahead, because it is about to give up its extra
+        writes.
+        """
         revision = await other.revision()
         if revision <= await self.store.revision():
             return 0

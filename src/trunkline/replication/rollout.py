@@ -20,7 +20,8 @@ RETRY_DELAY = 1.0
 """Seconds until a node that did not answer correctly checks itself again."""
 
 ANNOUNCE_TIMEOUT = 1.0
-"""Seconds that a first node waits, before it uses new documents, until another node knows that it has them."""
+"""Before a first node uses new documents, it tells another node that it has them. It waits at most this many seconds
+for that."""
 
 IDLE_INTERVAL = 60.0
 """Seconds between checks while nothing changes."""
@@ -90,8 +91,8 @@ class Rollout:
         return not failure
 
     async def _review_table(self) -> bool:
-        """Uses the waiting line table as soon as the first nodes answer correctly with it. Returns False if it still
-        waits."""
+        """Uses the waiting line table as soon as the first nodes answer correctly with it. Returns False if the table
+        is still waiting."""
         node = self._node
         waiting_table = node.line_tables.waiting
         is_new = waiting_table != self._last_waiting_table
@@ -143,9 +144,9 @@ def choose_revision(
 ) -> WaitingRevision | Reason:
     """Returns the newest of the waiting revisions that this node may publish, or the reason why it may publish none.
 
-    A revision may be published when all `first` nodes answer correctly from it, except those that were unreachable when
-    it was written. It may also be published if a node outside `first` has published it, so that all nodes give the same
-    answers.
+    A revision may be published when all `first` nodes answer correctly from it. First nodes that were unreachable when
+    the revision was written do not count. A revision may also be published if a node outside `first` has already
+    published it, so that all nodes give the same answers.
     """
     reachable = {member.name: member for member in others if member.reachable}
     followers = [member for name, member in reachable.items() if name not in first]
@@ -179,8 +180,8 @@ def _why_revision_waits(newest: WaitingRevision, first: Collection[str], reachab
 
 
 def _causes(first: Collection[str], settled: Collection[str], reachable: Mapping[str, Member]) -> tuple[Reason, ...]:
-    """For each first node that is still awaited, the reason why. `settled` names the nodes that are not awaited,
-    because they have passed their check or are skipped."""
+    """One reason for each first node that this node still waits for. `settled` has the names of the first nodes that
+    have passed their check or are skipped."""
     causes = []
     for name in first:
         if name in settled:

@@ -17,7 +17,7 @@ PROCESS_HEADER = "X-Trunkline-Process"
 """The header that identifies the process of the node that sends a request."""
 
 OWN_URL = "own_url"
-"""The code of the reason why a node refuses a request that it has sent to itself."""
+"""The reason code with which a node refuses a request that it has sent to itself."""
 
 MIN_OVERLAP = 12.0
 """Seconds for which two processes must both have sent messages to count as concurrent. The overlap during a hot upgrade
@@ -77,16 +77,19 @@ class RunningProcesses:
 
 
 def can_connect(from_url: str, to_url: str) -> bool:
-    """Whether the node at `from_url` can reach another node at `to_url`. It cannot if the two URLs are equal, because
-    it would reach itself. Nor can it if only `to_url` is a loopback address, which then belongs to another machine."""
+    """Whether the node at `from_url` can reach another node at `to_url`.
+
+    False if the two URLs are equal, because the node would reach itself. Also False if `to_url` is a loopback address
+    and `from_url` is not, because that loopback address belongs to another machine.
+    """
     if not to_url or to_url == from_url:
         return False
     return is_local(from_url) or not is_local(to_url)
 
 
 async def refuses_connections(url: str) -> bool:
-    """Whether the machine at this URL refuses connections, so that nothing listens. False after a timeout, because the
-    node may still be running."""
+    """Whether the machine at this URL refuses connections, which shows that no node listens on the port. False after
+    a timeout, because the node may still be running."""
     parts = urlsplit(url)
     default_port = 443 if parts.scheme == "https" else 80
     try:

@@ -1,7 +1,7 @@
 """What a release can read: the kinds of objects, their fields, and the values that each field accepts.
 
-A schema is derived from the models in `documents`, so a new field, policy, protocol or limit needs no registration. It
-maps paths to the JSON Schema constraints of the values at that path:
+A schema is derived from the models in `documents`, so a new field, policy, protocol or limit needs no registration. A
+schema maps each path to the JSON Schema constraints of the values at that path:
 
     pool                                the kind itself
     pool/addresses/*/weight             `*` is every item of a list, or every value of a mapping
@@ -42,7 +42,7 @@ DEMAND = "demand"
 """The feature of nodes that exchange their query counts and the agreed demand of spill-over."""
 
 FEATURES = (DIFFS, ALIAS_RECORDS, DEMAND)
-"""What this release understands in messages between nodes, but some earlier releases do not."""
+"""The features of messages between nodes that this release understands and some earlier releases lack."""
 
 OLDEST_VERSION = "0.1.0"
 """The first release with several nodes."""
@@ -216,7 +216,8 @@ def _unknown_part(location: Sequence[str], path: str) -> Unreadable:
 
 
 def _quoted(value: Any, alternatives: Sequence[Constraints]) -> str:
-    """The value as JSON if it is a number or one of fixed choices. Otherwise an empty text, as it may be a secret."""
+    """The value as JSON if it is a number or one of the field's fixed choices. Any other value may be a secret, so the
+    result is then empty."""
     choices = [constraints for constraints in alternatives if constraints.keys() & {"enum", "const"}]
     if isinstance(value, int | float) or _is_allowed(value, choices):
         return json.dumps(value, ensure_ascii=False)

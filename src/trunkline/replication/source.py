@@ -65,9 +65,9 @@ class Writes:
 class WriteRequest:
     """The arguments of Store.write.
 
-    With `rechecked`, the node that makes the write checks it against its newest documents, which may be newer than
-    revision `expected`. A node of an earlier release ignores `rechecked`: if its documents are newer, it refuses the
-    write, and the sender derives the write again.
+    With `rechecked`, the receiving node checks the write against its own newest documents, which may be newer than
+    revision `expected`. A node of an earlier release ignores `rechecked`. If the documents of such a node are newer, it
+    refuses the write, and the sender computes the edits again.
     """
 
     edits: tuple[Edit, ...]
@@ -100,8 +100,10 @@ class DiffRequest:
 
 
 class Source(Protocol):
-    """The documents that several nodes share, as one node reaches them. The methods raise Conflict, or another
-    TrunklineError if the source cannot be used. `name` is for logs."""
+    """One node's access to the documents that several nodes share.
+
+    The methods may raise Conflict. Any other TrunklineError means that the source cannot be used. `name` is for logs.
+    """
 
     name: str
 
@@ -118,7 +120,7 @@ class Source(Protocol):
         ...
 
     async def whole_writes(self, after: Revision, digest: str) -> Writes:
-        """The next writes after a revision, with whole objects. They are needed if a diff does not fit the copy."""
+        """The next writes after a revision, without diffs. Used if a diff does not fit the caller's copy."""
         ...
 
     async def earlier_writes(self, before: Revision, *, diffs: bool) -> tuple[SentWrite, ...]:

@@ -27,7 +27,7 @@ PREFIX = "unreplicated-"
 SUFFIX = ".yaml"
 
 MAX_OWN_REVISIONS = 100
-"""The most writes before a promotion that are searched for the last write that both nodes have; see `_unreplicated`."""
+"""How many writes `_unreplicated` goes back from a promotion, at most, to find the last write that both nodes have."""
 
 ENTRY = "# revision "
 """The start of the comment line that describes one write in the file."""
@@ -52,7 +52,8 @@ async def give_up_own_writes(store: ReplicatedStore, primary: RemoteNode) -> boo
 
 
 async def _history_around(store: ReplicatedStore, promotion: Write) -> tuple[Write, Sequence[Write]] | None:
-    """Returns the store's last write before a promotion, and its writes from the promotion's revision on, oldest first.
+    """Splits the local history at the revision of a promotion. Returns the last write before that revision, and all
+    later writes, oldest first.
 
     Returns None if the store has the promotion too, or if its history does not go back that far.
     """

@@ -79,7 +79,7 @@ class Incident:
     `since`           when the state began, in seconds since the epoch; None if that is unknown
     `access_domains`  the number of affected access domains
     `unavailable`     how many of the affected access domains have no available address; with `all_down: as_if_up`,
-                      it is enough that the clients of one line have none
+                      an access domain also counts if only the clients of one line have no available address
     `examples`        the names of the first few affected access domains
     `effect`          a sentence that sums up what clients get, with the most frequent of the `changes`
     `lines`           the lines for which an address is down, if it is not down for all lines
@@ -115,7 +115,7 @@ class AnswerEffect:
 
     The line "any" stands for all clients. `access_domains` is the number of access domains with this change. It is a
     lower bound if the affected access domains have more than a thousand different settings. `servers` has the
-    names of the addresses in `after`. `shares` is empty unless spill-over divides the clients among them.
+    names of the addresses in `after`. `shares` is empty unless spill-over divides the clients among these addresses.
     """
 
     lines: tuple[str, ...]

@@ -10,7 +10,7 @@ from enum import StrEnum
 class CheckedTask:
     """The last results of one health check at one location, the oldest first.
 
-    If the address is a flattened host name, `ip` is the one of its IP addresses that was checked.
+    If the address is a flattened host name, `ip` says which of its IP addresses was checked.
     """
 
     address: str

@@ -38,7 +38,7 @@ class Explanation:
     `access_domain`  None if the zone's own records answer
     `scope`          the scope prefix length of the EDNS client subnet, or None
 
-    `at` is None if the present is explained. Otherwise it is a time in the past, in seconds since the epoch, and
+    `at` is None for the current answer. Otherwise it is a time in the past, in seconds since the epoch, and
     `answer` has all addresses that a query could get at that time.
 
     `drain_or_disable` says which pools the client gets while its own pool is drained, and while that pool is disabled.
@@ -107,8 +107,11 @@ class LostLine:
 
 @dataclass(frozen=True)
 class Fallback:
-    """An access domain that would have nothing available, and what it would answer then. With the rule `as_if_up` or
-    with health by line, that may concern only some lines; the answer is then for one of them."""
+    """An access domain that would have nothing available, and what it would answer then.
+
+    With the rule `as_if_up` or with health by line, only some lines may be affected. `after` is then the answer for one
+    of the affected lines.
+    """
 
     access_domain: str
     rule: str
@@ -182,7 +185,7 @@ class Delegation:
 
 @dataclass(frozen=True)
 class MoveNote:
-    """One thing that the check of a move has found, as a sentence and as data."""
+    """One finding about a zone's move between providers, as a sentence and as data."""
 
     because: str
     reason: Reason
@@ -190,10 +193,11 @@ class MoveNote:
 
 @dataclass(frozen=True)
 class MoveCheck:
-    """The details of a move's next step.
+    """The details of the next step in a zone's move between providers.
 
-    `records` are those that the step is about, in zone file notation. If the step is a wait, `wait_until` is its end in
-    seconds since the epoch. `observed` says what the servers of the parent and of the other provider have.
+    `records` are the records that the step is about, in zone file notation. If the step is to wait, `wait_until` is the
+    end of the wait in seconds since the epoch. `observed` says which records were found at the servers of the parent
+    zone and of the other provider.
     """
 
     records: tuple[str, ...]
@@ -206,7 +210,7 @@ class MoveCheck:
 class ParentDs:
     """The DS records of a zone at its parent: the data of each, and their TTL.
 
-    `in_order` says whether validating resolvers accept the zone's answers, which they also do without DS records.
+    `in_order` says whether validating resolvers accept the zone's answers. It is also true without DS records.
     `next` is the operator's next step as a sentence, and `next_reason` is the same step as data. Both are None if no
     server of the parent answered.
     `move` is only for a zone that moves from or to another provider.

@@ -29,7 +29,8 @@ class DocumentChange:
     """The change of one object.
 
     `fields` names the top-level fields that differ. For a zone's `records`, it lists the record sets that are new (+),
-    changed (~) or deleted (-), as in "+ mail.example.com A". After 20 of them it ends with "… and 3 more".
+    changed (~) or deleted (-), as in "+ mail.example.com A". After 20 record sets, the list ends with a count, such as
+    "… and 3 more".
 
     `differences` has up to 1,000 old and new values, without secrets. Lists are compared member by member. For objects
     that viewers may not read, it has only the names of the fields.
@@ -94,7 +95,7 @@ class Plan:
 
     `harm` has the names that stop resolving or lose their last working server; it is null if there are none.
 
-    `servers` has the name of the address for each record in `answers`, unless its name is the record itself.
+    `servers` maps each record in `answers` to the name of its address. It omits addresses whose name equals the record.
 
     `answers_when_up` has the answers that would change later, if servers that are down pass their changed checks.
 
@@ -120,8 +121,8 @@ class Plan:
 class ApplyResult:
     """The result of a change, and the new revision. `published` says whether the node answers from that revision.
 
-    `harm` has the names that the change has taken off the air, as in a plan; the response to a repeated request lacks
-    it. `undoable` says whether an undo of `revision` reverts the change.
+    `harm` has the names that have stopped resolving or lost their last working server, as in a plan. It is missing from
+    the response to a repeated request. `undoable` says whether an undo of `revision` reverts the change.
 
     `warnings` report valid but unusual settings in the changed objects. `warning_reasons` has these warnings as data.
     """
@@ -142,7 +143,8 @@ class ApplyResult:
 class RecordedChange:
     """An object before and after a write.
 
-    `before` is None for a created object, and `after` for a deleted one. Both are empty if the token may not read it.
+    `before` is None for a created object, and `after` is None for a deleted object. Both are empty if the token may not
+    read the object.
     """
 
     kind: str
@@ -155,7 +157,8 @@ class RecordedChange:
 class ChangeGroup:
     """The `count` objects of one kind that a write changed in the same way.
 
-    `differences` has the new values. Old values may differ among the objects, so it has only those of removed members.
+    `differences` has the new values. It omits the old values, which may differ among the objects. The exception is a
+    member that was removed from a list: its old value is included.
     """
 
     kind: str
@@ -168,8 +171,8 @@ class ChangeGroup:
 class HistoryEntry:
     """One write: who, when (seconds since the epoch), why, and each object before and after.
 
-    `left_out` is the number of changes that are not listed, because the request limited their number. `groups`
-    then sums up the first 5,000 changes, if the request selects no objects.
+    `left_out` is the number of changes that are not listed, because the request limited their number. If changes are
+    left out and the request does not filter by object, `groups` sums up the first 5,000 changes.
     """
 
     revision: int
@@ -210,7 +213,7 @@ class Preset:
 
 @dataclass(frozen=True)
 class Released:
-    """The revision in which the brake was released. The changes that it held are in effect."""
+    """The revision in which the brake was released. The changes that the brake held are now in effect."""
 
     revision: int
 

@@ -1,4 +1,4 @@
-"""The names that a change takes off the air, as the API returns them."""
+"""The names that stop resolving or lose their last working server because of a change, as the API returns them."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ class HarmedNames:
     The other fields:
 
     `count`     the number of names
-    `examples`  the first 20 of them with their record types, the most queried first, such as www.example.com/A
+    `examples`  the first 20 names with their record types, the most queried first, such as www.example.com/A
     `partly`    how many of the names are affected only for the clients on some of the `lines`
     `rate`      the affected queries per second at all nodes that send figures. Only the queries for access domains
                 are counted; null if no name is an access domain
@@ -40,7 +40,7 @@ class HarmedNames:
 class Harm:
     """The `count` names that stop resolving or lose their last working server. Each is in one of the `groups`.
 
-    `confirmation` is what a user types to agree: the name if there is only one, and otherwise their number.
+    `confirmation` is what a user types to agree: the name if there is only one, and otherwise the number of names.
     """
 
     count: int
@@ -50,4 +50,6 @@ class Harm:
 
 def confirms(typed: str, expected: str) -> bool:
     """Whether a user has typed the confirmation. A number may have the thousands separators that a warning shows."""
-    return typed.strip().replace(",", "") == expected if expected.isdigit() else typed.strip() == expected
+    if expected.isdigit():
+        return typed.strip().replace(",", "") == expected
+    return typed.strip() == expected

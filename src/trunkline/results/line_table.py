@@ -15,9 +15,9 @@ State = Literal["running", "done", "refused", "failed"]
 class LayerValue:
     """What one layer of the line table contains for a client, and for all addresses from `first` to `last`.
 
-    `says` has the layer's value for each field: carrier, province, country, cloud and search, or line for custom lines.
-    `holds` lists the fields in which no higher layer has replaced that value. `words` is the original text in the file
-    that the layer comes from.
+    `says` has the layer's value for each field. The fields are `carrier`, `province`, `country`, `cloud` and `search`;
+    the layer of custom lines has the field `line`. `holds` lists the fields in which no higher layer has replaced that
+    value. `words` is the original text in the file that the layer comes from.
     """
 
     layer: str
@@ -193,7 +193,7 @@ class TableCoverage:
 class TestedResolver:
     """A known resolver, tested against the line table.
 
-    `line` is the line that the resolver should be on; it is empty if the resolver should be on no carrier's line.
+    `line` is the line that the resolver should be on; it is empty if the resolver should not be on any carrier's line.
     `name` is the resolver's operator. `lines` are the lines that the table has for its address.
     """
 

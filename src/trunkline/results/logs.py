@@ -23,7 +23,7 @@ class LoggedAlert(Logged):
     """An alert, and the contact groups that it was sent to.
 
     `severity` is warning or critical; the alert about a recovery has the severity of the failure. `not_sent` says why
-    the alert was only logged. If a pool's alert is not sent because its addresses have alerts at the same time,
+    the alert was only logged. A pool's alert is not sent if its addresses have alerts at the same time; in that case,
     `follows` lists these addresses.
     """
 
@@ -90,7 +90,8 @@ class LoggedMoment(Logged):
 
 @dataclass(frozen=True)
 class LoggedStatus(Logged):
-    """The new status of an address or a pool according to its checks. `held`: the brake kept the old answers."""
+    """The new status of an address or a pool according to its checks. `held` says whether the brake kept the old
+    answers."""
 
     health: str
     available: bool

@@ -1,4 +1,7 @@
-"""The status of the node itself, as the API returns it. `trunkline status` needs none of the other statuses."""
+"""The status of the node itself, as the API returns it.
+
+This module is separate from `status`, so that `trunkline status` does not have to import the statuses of objects.
+"""
 
 from __future__ import annotations
 

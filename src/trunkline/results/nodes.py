@@ -38,13 +38,13 @@ class Member:
     `alerted`        the time of the last event that it sent an alert for
     `rollout`        whether a newer revision or line table waits for other nodes
     `overrides`      the revision up to which it has applied overrides; overrides do not wait for a rollout
-    `checked`        the last revision from which it answered correctly, if it is a node that applies changes first
-    `table_in_use`   when the line table that it uses was selected
-    `table_checked`  when the last line table with which it answered correctly was selected
+    `checked`        only on a node that applies changes first: the last revision from which it answered correctly
+    `table_in_use`   the selection time of the line table that it uses
+    `table_checked`  the selection time of the last line table with which it answered correctly
     `because`        why it does not answer from its newest revision
     `url`            the URL of its API for other nodes; empty if unknown
     `promotable`     whether its release of trunkline supports becoming the primary
-    `asks_to_take_over`  whether it becomes the primary only when the former primary confirms that
+    `asks_to_take_over`  whether it asks the former primary for confirmation before it becomes the primary
     `process`        a random text that identifies its process, and changes at a restart
     `notified`       the secondary zones for which it got a NOTIFY, each with the time of the last NOTIFY
     `schema_digest`  a digest of the fields and values that it can read; empty if it does not announce them

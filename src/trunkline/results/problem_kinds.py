@@ -1,6 +1,8 @@
 """The kinds of problems, the worst first. Home, `status`, the API, alerts and metrics all rank by this table.
 
-A problem that a part of the node reports has a code. To rank it, add the code to a kind; otherwise its kind is `node`.
+When a part of the node reports a problem, the problem has a code. To rank the problem, add its code to a kind. Codes
+that no kind lists have the kind `node`.
+
 A new kind needs a row in KINDS, a label in `console/problem_panel.py`, and a row in docs/problems.md.
 """
 
@@ -19,7 +21,7 @@ MAX_LISTED_ADDRESSES = 10
 
 @dataclass(frozen=True)
 class Kind:
-    """A kind of problems. `codes` are the codes of the node problems, or of their reasons, that have this kind."""
+    """A kind of problem. A node problem has this kind if its own code or the code of its reason is in `codes`."""
 
     name: str
     severity: Literal["critical", "warning", "planned"]

@@ -21,7 +21,7 @@ class ListedProblem:
     `addresses`       the names of the first few addresses that cause it
     `overridden`      whether each of these addresses has an override
     `access_domains`  the number of affected access domains
-    `examples`        the keys of the first few of them
+    `examples`        the keys of the first few affected access domains
     """
 
     id: str
@@ -42,9 +42,10 @@ class ListedProblem:
 class ProblemList:
     """The worst problems, in the order of their kinds. Within a kind, problems with more access domains come first.
 
-    `count` is the number of all problems, and `kinds` has that number for each kind that occurs. `names_down` is the
-    number of names that have no working server for all or some lines, or are disabled without records and still
-    queried. `headline` says so, and is empty if the number is 0.
+    `count` is the number of all problems, and `kinds` has the number of problems of each kind that occurs.
+
+    `names_down` counts the names that have no working server for all or some lines. It also counts disabled names that
+    have no records and are still queried. `headline` states `names_down` in words, and is empty if that number is 0.
     """
 
     count: int

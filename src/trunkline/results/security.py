@@ -66,7 +66,8 @@ class OtherKey:
 class MoveStatus:
     """The move of a signed zone: `in` from another provider, or `out` to it.
 
-    `keys` are published beside the zone's own. `since` is when the move began, in seconds since the epoch.
+    `keys` are the other provider's keys, which are published beside the zone's own keys. `since` is when the move
+    began, in seconds since the epoch.
     """
 
     direction: str
@@ -127,8 +128,8 @@ class Permissions:
     `writable_kinds` are the kinds of objects that it may write. `routes` are the routes under /v1 that it may use, each
     as method and path, such as "DELETE /tokens/{name}".
 
-    A token with teams may write only the objects of these teams. `names` are the DNS names that they own, and
-    `variables` the environment variables that they may use.
+    A token with teams may write only the objects of these teams. `names` are the DNS names that the teams own, and
+    `variables` are the environment variables that the teams may use.
     """
 
     writable_kinds: tuple[str, ...] = ()
@@ -143,8 +144,8 @@ class Holder:
 
     `expires` is in seconds since the epoch, or None if the token never expires.
 
-    `place` limits the token to reports for that location. `teams` limit it to what they own. `permissions` says what it
-    may do; older nodes do not send it.
+    `place` limits the token to reports for that location. `teams` limits the token to the objects of these teams.
+    `permissions` says what the token may do; older nodes do not send this field.
 
     After a sign-in, `name` is the user, `token_name` is the token, and `issuer` is the identity provider.
     """

@@ -28,8 +28,8 @@ def utilisation_reason(utilisation: float | None) -> Reason:
 class LocationReport:
     """The last report of one location on a health check; `since` is None before it has a result.
 
-    `counts` says whether the report is recent enough to count towards the overall result. `utilisation` is what
-    the server has stated to this location, where 1 is full; it is None without a fresh and sensible figure.
+    `counts` says whether the report is recent enough to count towards the overall result. `utilisation` is the load
+    that the server has reported to this location; 1 means full. It is None if there is no recent, plausible figure.
     """
 
     place: str
@@ -72,7 +72,8 @@ class OverrideStatus:
     """An operator's override of an address; `expires` is None if it has no end.
 
     `still_answered` names the access domains that keep answering with the address, because nothing better is available.
-    `drained_at` is when a drained address has expired from all caches. It is None while some clients still get it.
+    `drained_at` is when a drained address has expired from all caches. It is None while some clients still get the
+    address.
     """
 
     state: str
@@ -99,8 +100,8 @@ NO_REFERRERS = DirectReferrers(0, ())
 class MonitorStatus:
     """A monitor, and how many of its health checks succeed and fail. The other checks have no result yet.
 
-    `health` is "exceptional" if all results are failures, "ok_alert" if some are, and "ok_no_monitor" if there is no
-    result yet. `referrers` are the addresses that use the monitor.
+    `health` is "exceptional" if all results are failures, "ok_alert" if some results are failures, and
+    "ok_no_monitor" if there is no result yet. `referrers` are the addresses that use the monitor.
     """
 
     name: str
@@ -153,7 +154,7 @@ class ZoneStatus:
 
 @dataclass(frozen=True)
 class LineHealth:
-    """The health of an address or a pool for one line. For a client, the first of its lines that has a row applies.
+    """The health of an address or a pool for one line. Of a client's lines, the first that has such a row counts.
 
     A row such as `telecom+cn_region_xinan` replaces the row of `telecom` for the clients on both lines.
     """
@@ -169,20 +170,22 @@ class LineHealth:
 class AddressStatus:
     """An address with its health. `tasks` has the result of each monitor, and `referrers` are the address's pools.
 
-    `held` says that the brake holds back a change of the status, so answers still use the previous one. `because` then
-    includes the current result of its checks.
+    `held` says that the brake holds back a change of the status, so answers still use the previous status. `because`
+    then includes the current result of the address's checks.
 
     `lines` is empty unless the address is up for some lines and down for others. `available` then refers to the line
     `default`.
 
-    `unchecked` says that one of the address's checks is not run by any location now, so `health` is the last known.
+    `unchecked` says that one of the address's checks is not run by any location now. `health` is then the last known
+    health.
 
     `hosts` has the IP addresses of a flattened address for each type and line. It is empty for other addresses.
 
     `flapping` says how often a flapping address has changed. `overload` has the load of an address above its capacity.
 
-    `states_load` says that a monitor of the address has a `load_header`. `utilisation` is what the server states in it,
-    where 1 is full; it is None without a fresh and sensible figure. `ignored_load` says why a figure is ignored.
+    `states_load` says that a monitor of the address has a `load_header`. `utilisation` is the load that the server
+    reports in that header; 1 means full. It is None if there is no recent, plausible figure. `ignored_load` says why a
+    reported figure is ignored.
     """
 
     name: str
@@ -241,7 +244,7 @@ class PoolStatus:
 
 @dataclass(frozen=True)
 class LineStatus:
-    """The current answer for clients of one line, and why. `shares` is empty unless spill-over divides them."""
+    """The current answer for clients of one line, and why. `shares` is empty unless spill-over divides the clients."""
 
     line: str
     answer: tuple[str, ...]
@@ -363,8 +366,8 @@ class Changes:
     """The revision of the newest configuration, and the status of the node.
 
     `touched` has the rows that may have changed since the ETag in the request, in the format of the lists under
-    `/status`. It is null if all rows or more than a hundred may have changed, or if the request wants no rows. Created
-    and deleted objects are not included; a client notices them because the revision in `status` changes.
+    `/status`. It is null if all rows or more than a hundred rows may have changed, or if the request did not ask for
+    rows. Created and deleted objects are not included; a client notices them because the revision in `status` changes.
     """
 
     revision: int

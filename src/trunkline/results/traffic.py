@@ -19,12 +19,13 @@ SPILL_RECOVERY_SHARE = 1.05
 """With spill-over, an overload ends below this share of the capacity, and only a higher load gets a warning."""
 
 ROUNDING_ERROR = 0.0025
-"""Queries per second by which two changes of rounded rates can differ although they are the same."""
+"""Rates are rounded, so two equal changes of a rate can appear to differ by up to this many queries per second."""
 
 
 @dataclass(frozen=True)
 class Rates:
-    """Queries per second `now`, and `then`, after a planned change or a simulated failure; null if there is none."""
+    """Queries per second. `now` is the current rate. `then` is the rate after a planned change or a simulated failure;
+    it is null if nothing is projected."""
 
     now: float
     then: float | None = None
@@ -48,8 +49,8 @@ class Load:
     it is null if nothing is projected. `total` has both rates for all nodes together; it is null on a single node.
 
     Only an address has a `capacity`. If an access domain with `spill_over` uses the address, the capacity is for the
-    queries of all nodes, and otherwise for those of this node. `warning` is set from 80 % of the capacity; with
-    spill-over, which fills addresses on purpose, from 105 %.
+    queries of all nodes, and otherwise for those of this node. `warning` is set when the rate reaches 80 % of the
+    capacity. With spill-over, which fills addresses on purpose, that threshold is 105 %.
     """
 
     name: str
@@ -64,9 +65,10 @@ class Load:
         if self.used >= (SPILL_RECOVERY_SHARE if self.spill_over else NEARLY_FULL):
             rate = rate_text(self._judged_rate)
             figures = {"rate": rate, "percent": round(100 * self.used), "capacity": self.capacity}
-            code = "capacity_used" if self.then is None else "capacity_needed"
             if self.is_judged_at_one_node:
                 code = "node_capacity_used" if self.then is None else "node_capacity_needed"
+            else:
+                code = "capacity_used" if self.then is None else "capacity_needed"
             object.__setattr__(self, "warning", Reason(code, name=self.name, **figures))
 
     @property
@@ -101,8 +103,11 @@ class Load:
 
 @dataclass(frozen=True)
 class Total:
-    """What the rates of all nodes together cover: the queries at the `nodes`, but not at those that are `missing`,
-    because they are unreachable, have just started or run an older release. The other fields are as in Loads."""
+    """Which nodes the summed rates cover.
+
+    The sums include the queries at the `nodes`. They leave out the `missing` nodes, which are unreachable, have just
+    started or run an older release. The other fields are as in Loads.
+    """
 
     nodes: tuple[str, ...]
     missing: tuple[str, ...] = ()
@@ -136,7 +141,8 @@ class Loads:
 
     @property
     def distinct_pools(self) -> tuple[Load, ...]:
-        """The pools, without those whose gain or loss is that of a single address: their rows would repeat its row."""
+        """The pools that need a row of their own. A pool is left out if it gains or loses as many queries as a single
+        address, because its row would only repeat the row of that address."""
         gains = [load.summed.gain for load in self.addresses if load.then is not None]
 
         def repeats_address(pool: Load) -> bool:
@@ -148,9 +154,10 @@ class Loads:
     def notes(self) -> tuple[Reason, ...]:
         """Notes for users on what the rates cover, and which of them are estimates."""
         covered = self.total or self
-        notes = [Reason("traffic_counted", seconds=round(self.seconds))]
         if self.total:
             notes = [Reason("traffic_summed", seconds=round(covered.seconds), nodes=self.total.nodes)]
+        else:
+            notes = [Reason("traffic_counted", seconds=round(self.seconds))]
         if self.total and self.total.missing:
             notes.append(Reason("traffic_missing", nodes=self.total.missing))
         if any(load.is_judged_at_one_node for load in self.addresses):
@@ -165,7 +172,8 @@ class Loads:
 
 
 def overload_threshold(*, spill_over: bool, is_overloaded: bool) -> float:
-    """The share of its capacity above which an address becomes overloaded, or stays so if it is already."""
+    """The share of its capacity above which an address counts as overloaded. The share is lower for an address that is
+    already overloaded."""
     if spill_over:
         return SPILL_RECOVERY_SHARE if is_overloaded else SPILL_OVERLOAD_SHARE
     return RECOVERY_SHARE if is_overloaded else 1

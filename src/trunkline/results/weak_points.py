@@ -22,7 +22,8 @@ MAX_ROWS_OF_SORT = 10_000
 
 @dataclass(frozen=True)
 class Failure:
-    """The failure of the address or pool `name`. A path fails between the clients on `line` and the address `name`."""
+    """The failure of the address or pool `name`. With the kind `path`, only the network path between the clients on
+    `line` and the address `name` fails."""
 
     kind: FailureKind
     name: str
@@ -42,8 +43,8 @@ class WeakPoint:
     `overload`   the addresses in `loads` get more queries than their capacity
     `unnoticed`  the failure changes no answer, because nothing detects it
 
-    `rate`      the queries per second that have no server, go to the overloaded addresses, or go to the failed one
-    `count`     the number of access domains that are affected; for an overload, of those whose queries move
+    `rate`      the queries per second that have no server, go to the overloaded addresses, or go to the failed address
+    `count`     the number of affected access domains; an overload affects the access domains whose queries move
     `examples`  the keys of the busiest of these access domains
     `lines`     the lines without a server; empty if all clients are affected
     `command`   the command that simulates the failure, quoted for a shell

@@ -1,7 +1,7 @@
 """The audit log: one JSON line for each change and each sign-in, even if it is refused.
 
-Several layers know a part of a line: the API knows the client, and `submit` the objects. So each layer calls `audited`,
-and the outermost call writes the line.
+Each layer knows only some fields of a log line: the API knows the client, and `submit` knows the objects. So each layer
+calls `audited`, and the outermost call writes the line.
 """
 
 from __future__ import annotations
@@ -25,13 +25,13 @@ Event = Literal["change", "sign_in", "sign_out"]
 Outcome = Literal["accepted", "refused", "failed"]
 
 MAX_OBJECTS = 50
-"""A line names at most this many objects, and counts all. The history has the rest."""
+"""A log line lists at most this many objects. It also has the total number, and the history lists all objects."""
 
 MAX_TEXT = 500
 """Longer texts are cut, so that a line stays within what log systems accept."""
 
 MAX_ANONYMOUS_LINES = 600
-"""At most this many lines a minute, for each event, are about unknown callers, because anybody can cause them."""
+"""The most log lines about unknown callers, per minute and event. They are limited because anybody can cause them."""
 
 
 @dataclass
@@ -82,7 +82,7 @@ class Entry:
 
 
 class AuditLog:
-    """Writes entries. Each has the next `number`, so a gap shows that lines are missing."""
+    """Writes entries. They are numbered consecutively in the field `number`, so a gap shows that lines are missing."""
 
     def __init__(self, clock: Callable[[], float] = time.monotonic) -> None:
         self._clock = clock
@@ -122,8 +122,11 @@ tasks which have inherited the variable do not use a finished entry."""
 
 @contextmanager
 def audited(event: Event = "change") -> Iterator[Entry]:
-    """Yields the entry of the enclosing block, if there is one. Otherwise it yields a new entry, and writes it at the
-    end, with the outcome of the block. A successful step without a user, such as the start of a sign-in, is not logged.
+    """Yields the audit entry that the block fills in.
+
+    Inside another `audited` block, this is the entry of the outer block. Otherwise it is a new entry, which is written
+    with the block's outcome when the block ends. A successful step without a user, such as the start of a sign-in, is
+    not logged.
     """
     if enclosing := _open_entries.get():
         yield enclosing[0]

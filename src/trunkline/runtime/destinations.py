@@ -75,7 +75,7 @@ def _network_that_denies(destinations: Destinations, address: str) -> Network | 
 def _denying_network(destinations: Destinations, address: IPv4Address | IPv6Address) -> Network | None:
     """The smallest listed network that contains the address, if that network is denied; otherwise None.
 
-    If the same network is in several lists, `denied` overrides `allowed`, which overrides the defaults.
+    If the same network is in several lists, `denied` overrides `allowed`, and `allowed` overrides the defaults.
     """
     rules = (_DENIED_NETWORKS, True), (destinations.allowed, False), (destinations.denied, True)
     longest_prefix = 0

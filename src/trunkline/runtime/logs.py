@@ -30,7 +30,7 @@ MAX_WRITE_SIZE = 1000
 """Number of characters that can be written without blocking when standard error is ready."""
 
 QUERIES = "trunkline.queries"
-"""The logger of the query log. Its lines are always JSON, and contain its name."""
+"""The logger of the query log. Its lines are always JSON, and contain the logger's name."""
 
 AUDIT = "trunkline.audit"
 """The logger of changes and sign-ins. Its lines are always JSON too."""

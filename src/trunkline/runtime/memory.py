@@ -92,7 +92,8 @@ class Latest(Generic[T]):
         self._cached: tuple[tuple[object, ...], T] | None = None
 
     def of(self, basis: tuple[object, ...], find: Callable[[], T]) -> T:
-        """The result of `find`. `basis` has its inputs: if they are those of the last call, `find` is not called."""
+        """The result of `find`. `basis` has the objects that the result depends on. If they are the same objects as in
+        the last call, the cached result is returned."""
         cached = self._cached
         if cached is not None:
             cached_basis, result = cached

@@ -40,7 +40,7 @@ T = TypeVar("T")
 async def off_loop(work: Callable[[], T], count: int) -> T:
     """Runs `work`, which processes `count` documents.
 
-    If they are many, it runs in a thread, so that it does not delay health checks.
+    With more than MAX_OBJECTS_IN_LOOP documents, the work runs in a thread, so that it does not delay health checks.
     """
     return await asyncio.to_thread(work) if count > MAX_OBJECTS_IN_LOOP else work()
 
@@ -132,7 +132,7 @@ def operation() -> Iterator[None]:
 
 
 async def wait_for_operations(seconds: float) -> None:
-    """Returns when all operations have ended, or after that time."""
+    """Waits until all operations have ended, but for at most `seconds`."""
     await is_set_within(_turns().idle, seconds)
 
 

@@ -19,7 +19,7 @@ CHECK_INTERVAL = 1.0
 """Seconds between two checks for changed files."""
 
 EXPIRY_WARNING_DAYS = 7.0
-"""A warning is reported from this many days before a certificate expires."""
+"""The warning about a certificate's expiry begins this many days before it expires."""
 
 EXPIRY_WARNING_SHARE = 0.1
 """For short-lived certificates, the warning period is at most this share of their lifetime."""
@@ -53,7 +53,7 @@ class Certificate:
             raise PrivilegeError(self._reason(error)) from None
 
     async def follow(self, report: Callable[[Reason | None], None]) -> None:
-        """Reads the files again whenever they change, until it is cancelled.
+        """Runs until cancelled, and reads the files again whenever they change.
 
         After each check, `report` is called with the problem of the certificate, or with None if there is no problem.
         """

@@ -86,8 +86,8 @@ class ActiveActive(ServerScenario):
 
 
 class MultiIsp(ServerScenario):
-    """Clients get the address on their own carrier. Other clients, and those whose address is down, get the first
-    available address."""
+    """Clients get the address on their own carrier. If that address is down, or their carrier has no address, they get
+    the first available address."""
 
     code: ClassVar[str] = "multi_isp"
     summary: ClassVar[str] = (
@@ -111,8 +111,8 @@ CENTRES = ("primary", "standby")
 
 
 class ActiveStandbyMultiIsp(ServerScenario):
-    """Two pools per line, the primary before the standby. If one carrier's connection fails at the primary, its clients
-    stay on the same carrier."""
+    """Two pools per line, the primary before the standby. If one carrier's connection fails at the primary, that
+    carrier's clients get the standby's address on the same carrier."""
 
     code: ClassVar[str] = "active_standby_multi_isp"
     summary: ClassVar[str] = "failover to a standby data centre, carrier by carrier"
@@ -200,7 +200,7 @@ def next_steps(scenario: Scenario, *, new_zone: bool, lines: Collection[str] = (
     """What the user should do next, with one sentence for each step.
 
     `new_zone` says whether the scenario has created its zone. `lines` are the lines that have locations for health
-    checks. They are given only while the setting `by_line` is off, so that switching it on can be suggested.
+    checks. A step may suggest switching on the setting `by_line`, so callers pass `lines` only while it is off.
     """
     key = scenario.key
     steps = []

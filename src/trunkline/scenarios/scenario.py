@@ -123,7 +123,7 @@ class Scenario(Part):
         return (*self._zone(), *self.backend_documents(is_apex=is_apex), self._access_domain())
 
     def backend_documents(self, *, is_apex: bool) -> tuple[Document, ...]:
-        """The monitor, addresses and pools. `is_apex` says that the name is that of a zone."""
+        """The monitor, addresses and pools. `is_apex` says whether the domain name is the apex of a zone."""
         return ()
 
     def access_domain_fields(self) -> Mapping[str, Any]:
@@ -140,9 +140,7 @@ class Scenario(Part):
     def _address_records(self) -> list[dict[str, Any]]:
         """A and AAAA records for the name servers inside the zone. A single name server gets all addresses."""
         servers = self._own_nameservers
-        owners = servers
-        if len(servers) == 1:
-            owners = servers * len(self.nameserver_addresses)
+        owners = servers * len(self.nameserver_addresses) if len(servers) == 1 else servers
         addresses: dict[tuple[str, str], list[str]] = {}
         for owner, address in zip(owners, self.nameserver_addresses, strict=False):
             type_ = "AAAA" if endpoint_type(address) == "IPv6" else "A"
@@ -251,7 +249,11 @@ class ServerScenario(Scenario):
         return (self._monitor(monitor), *addresses, *pools)
 
     def _flattened_endpoints(self, *, is_apex: bool) -> set[str]:
-        """All host names among the servers, if a CNAME cannot answer: at the apex, or in a pool with IP addresses."""
+        """The endpoints that must be flattened.
+
+        A CNAME is not possible at the apex of a zone, or in a pool that also has IP addresses. In both cases, all host
+        names among the servers are flattened. Otherwise, and for the record type CNAME, the result is empty.
+        """
         pools = [{server.endpoint for server in plan.servers} for plan in self.pools()]
         hosts = {endpoint for pool in pools for endpoint in pool if endpoint_type(endpoint) == "domain"}
         has_mixed_pool = any(pool & hosts and pool - hosts for pool in pools)

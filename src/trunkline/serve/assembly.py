@@ -142,8 +142,10 @@ def _share(settings: Settings, url: str) -> Share:
 
 
 def _url_for_others(url: str, follow: str) -> str:
-    """The URL to announce to other nodes, or "". A loopback `url` is announced only if `follow` is local too."""
-    return url if not is_local(url) or is_local(follow) else ""
+    """The URL to announce to other nodes. Empty if `url` is a loopback URL, unless `follow` is on this machine too."""
+    if is_local(url) and not is_local(follow):
+        return ""
+    return url
 
 
 def _log_xdp_modes(engine: Engine, xdp: XdpInterfaces) -> None:

@@ -24,7 +24,10 @@ STOP_TIMEOUT = 5.0
 async def console_running(
     listen: tuple[str, int] | None, url: str, state: Path, log_format: str, tls: TlsFiles | None = None
 ) -> AsyncIterator[None]:
-    """Runs a console at the address `listen` until the block ends; none if `listen` is None. `url` is the node's."""
+    """Runs a console at the address `listen` until the block ends. Does nothing if `listen` is None.
+
+    `url` is the URL of the node's API.
+    """
     if listen is None:
         yield
         return

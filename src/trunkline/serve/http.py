@@ -1,5 +1,8 @@
-"""The HTTP server of a node. It is uvicorn with two changes: the node's process handles signals and stops the server,
-and the number of connections is limited, because health checks need file descriptors too."""
+"""The HTTP server of a node.
+
+It is uvicorn with two changes. First, the node's process handles signals and stops the server. Second, the number of
+connections is limited, because health checks need file descriptors too.
+"""
 
 from __future__ import annotations
 
@@ -67,7 +70,7 @@ def _config(app: FastAPI) -> uvicorn.Config:
 
 
 class HttpServer(uvicorn.Server):
-    """A uvicorn server that does not handle signals. The process does, because it has more to stop than HTTP."""
+    """A uvicorn server that leaves signals to the node's process, which has to stop more than the HTTP server."""
 
     def __init__(self, app: FastAPI, sockets: HttpSockets) -> None:
         super().__init__(_config(app))
@@ -154,7 +157,7 @@ class Connection(H11Protocol):
 
     @property
     def is_gone(self) -> bool:
-        """Whether the connection is closed, and frees its file descriptor in this pass of the event loop."""
+        """Whether the connection is closed, so that its file descriptor is freed in this pass of the event loop."""
         return self.transport.is_closing() and not self.transport.get_write_buffer_size()
 
     def _check_progress(

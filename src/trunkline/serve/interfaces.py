@@ -87,7 +87,8 @@ def read_link(message: bytes) -> Link:
     attributes = _attributes(message[_LINK.size :])
     details = _attributes(attributes.get(IFLA_LINKINFO, b""))
     kind = details.get(IFLA_INFO_KIND, b"").rstrip(b"\0").decode()
-    is_vlan = kind == "vlan" and IFLA_LINK_NETNSID not in attributes  # with that, its parent is in another namespace
+    # IFLA_LINK_NETNSID means that the parent interface is in another network namespace.
+    is_vlan = kind == "vlan" and IFLA_LINK_NETNSID not in attributes
     vlan = _attributes(details.get(IFLA_INFO_DATA, b"")) if is_vlan else {}
     xdp = _attributes(attributes.get(IFLA_XDP, b""))
     return Link(

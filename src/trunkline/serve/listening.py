@@ -47,8 +47,11 @@ def bind_dns(engine: Engine, addresses: Sequence[tuple[str, int]], threads: int)
 
 
 def _bind_free(engine: Engine, port: int, threads: int) -> list[tuple[str, int]]:
-    """Binds the wildcard address, or else each address of this machine on which the port is free. Raises AddressInUse
-    if the port is free only on loopback."""
+    """Binds the wildcard address. If that is in use, binds each address of this machine on which the port is free.
+
+    Raises AddressInUse if the port is not free on any useful address. Loopback addresses count as useful only on a
+    machine without other addresses.
+    """
     try:
         return engine.bind(read_dns([f"*:{port}"]), threads=threads)
     except AddressInUse:
@@ -148,7 +151,8 @@ class InheritedSockets:
     metrics: int | None = None
     xdp: tuple[XdpSockets, ...] = ()
     dns_proxy: tuple[Sockets, ...] = ()
-    """Kept separate from `dns`, or an older version would answer queries without a PROXY header on these sockets."""
+    """The sockets for proxies. If they were in `dns`, an older version would accept queries on them that have no PROXY
+    header."""
 
     @classmethod
     def of(cls, environment: MutableMapping[str, str]) -> Self | None:

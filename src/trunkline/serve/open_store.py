@@ -1,4 +1,4 @@
-"""Opens the store of a node: its own, or on a replica a copy of the primary's."""
+"""Opens the store of a node. On a replica, the store is a copy of the primary's store."""
 
 from __future__ import annotations
 
@@ -70,7 +70,8 @@ def connect(settings: Settings, url: str) -> RemoteNode:
 def _is_new(path: Path) -> bool:
     """Whether no node has saved anything in the folder of the store file `path`.
 
-    Only then may a store be created. In a folder that was used before, an empty store would hide the loss of the old.
+    Only then may a store be created. In a folder that was used before, a new, empty store would hide that the old store
+    is lost.
     """
     return not any(path.with_name(name).exists() for name in (SNAPSHOT, DOCUMENTS))
 
@@ -79,8 +80,9 @@ async def _refuse_taken_name(store: Store, settings: Settings) -> None:
     """Raises StoreUnreadable if a running node already has the name of this new node. The new node would otherwise
     replace the other node's token.
 
-    The test is whether the node at that name's URL refuses this node's token. A node that replaces a lost node at the
-    same URL passes the test: it reaches itself, and a starting node refuses no token.
+    This node sends its token to the URL that is listed for the name. If the token is refused, another node runs at that
+    URL. A node that replaces a lost node at the same URL is not affected: it reaches itself, and a starting node
+    refuses no token.
     """
     nodes = (await store.read(ClusterNode.kind)).documents
     url = next((node.body["url"] for node in nodes if node.key == settings.place), "")

@@ -33,7 +33,7 @@ MAX_PORT = 65535
 DNS_PORT = 53
 
 AUTO = "auto"
-"""Stands for an address in --dns. It means all addresses of the machine on which the port is free."""
+"""In --dns, this word can replace the address. It selects each of the machine's addresses where the port is free."""
 
 _ADDRESS_PORT = re.compile(r"(?:\[(?P<v6>[0-9a-fA-F:.]+)\]|(?P<v4>[0-9.]+)):(?P<port>\d{1,5})")
 
@@ -62,8 +62,8 @@ ChecksAtOnce = Annotated[
 References = Annotated[
     list[str] | None,
     typer.Option(
-        help="ADDRESS (ping) or ADDRESS:PORT (TCP) that always answers; while none does, a server that does not "
-        "answer is not considered down; repeatable.",
+        help="ADDRESS (ping) or ADDRESS:PORT (TCP) that always answers; repeatable. While no reference answers, "
+        "a silent server is not considered down.",
     ),
 ]
 
@@ -81,7 +81,7 @@ Denied = Annotated[
     list[str] | None,
     typer.Option(
         metavar="NETWORK",
-        help="Deny health checks, alerts, zone transfers and flattening a destination: a network such as 10.0.0.0/8, "
+        help="A network that health checks, alerts, zone transfers and flattening must not use, such as 10.0.0.0/8, "
         "private or loopback; repeatable. Always denied: link-local addresses and metadata services of clouds.",
     ),
 ]
@@ -223,9 +223,10 @@ def read_destinations(allowed: list[str] | None, denied: list[str] | None) -> De
 
 
 def read_place(text: str | None, *, alone: bool) -> str:
-    """The name of the node's location: `text`, or by default "here" for a single node and the host name in a cluster.
+    """The name of the node's location. `text` is the value of --place.
 
-    In a cluster, raises a usage error if the name is not valid.
+    The default is "here" for a single node, and the host name for a node in a cluster. In a cluster, raises a usage
+    error if the name is not valid.
     """
     if alone:
         return text or "here"

@@ -108,8 +108,8 @@ def drop_xdp_capabilities() -> None:
 
 
 def make_folder(folder: Path, owner: Identity | None) -> None:
-    """Creates the state folder and its parents for that owner, where they are missing. An existing folder keeps its
-    owner, because other files may be in it. Raises StoreUnreadable."""
+    """Creates the state folder and its missing parents, and gives the new folders to `owner`. An existing folder keeps
+    its owner, because other files may be in it. Raises StoreUnreadable."""
     try:
         for path in reversed([folder, *folder.parents]):
             if not path.exists():

@@ -68,7 +68,8 @@ def serve_forever(settings: Settings) -> None:
     finally:
         engine.stop()
         if isinstance(settings.http, Path):
-            remove_unused_socket(settings.http)  # it stays after a hot upgrade, because the new process listens on it
+            # After a hot upgrade, the socket file stays, because the new process listens on it.
+            remove_unused_socket(settings.http)
 
 
 def _handle_early_signals(engine: Engine) -> None:
@@ -110,7 +111,7 @@ def _open_ports(
 def _open_optional(
     address: tuple[str, int] | None, inherited: int | None, option: str
 ) -> Iterator[socket.socket | None]:
-    """The socket for --https or --metrics: None without that option, else the inherited socket or a new one."""
+    """The inherited or newly opened socket for --https or --metrics. None if that option is not set."""
     if address is None:
         yield None
     elif inherited is not None:
@@ -152,7 +153,7 @@ def serve_saved_snapshot(engine: Engine, state: Path) -> bool:
 def load_node() -> Callable[..., None]:
     """Imports and returns `trunkline.serve.assembly.run`. This takes a second, during which the engine may answer.
 
-    The garbage collector is off until `run` calls `tune_gc`, or it would scan the new modules again and again.
+    The garbage collector is off until `run` calls `tune_gc`. Otherwise it would scan the new modules again and again.
     """
     gc.disable()
     import_without("rich", "structlog")  # Rich would take 4 MB, for tracebacks that are not used

@@ -15,7 +15,7 @@ Endpoint = tuple[str, int]
 
 
 class ProxyOptions(NamedTuple):
-    """Where the node listens for proxies, and the networks that they are in. Both are empty without the options."""
+    """Where the node listens for proxies, and the networks of the proxies. Both are empty without the options."""
 
     addresses: tuple[Endpoint, ...]
     networks: tuple[IPv4Network | IPv6Network, ...]
@@ -24,7 +24,8 @@ class ProxyOptions(NamedTuple):
 def read_proxy_options(address_texts: list[str], network_texts: list[str], dns: Sequence[Endpoint]) -> ProxyOptions:
     """The values of --dns-proxy and --dns-proxy-from.
 
-    Raises a usage error if one is given without the other, or if an address overlaps with another or with `dns`.
+    Raises a usage error if only one of the two options is given. Also raises it if an address overlaps with another
+    proxy address or with an address in `dns`.
     """
     if address_texts and not network_texts:
         raise typer.BadParameter("--dns-proxy needs --dns-proxy-from with the addresses of the proxies")
@@ -42,7 +43,7 @@ def read_proxy_options(address_texts: list[str], network_texts: list[str], dns: 
 
 
 def _read_endpoints(text: str, networks: Sequence[IPv4Network | IPv6Network]) -> tuple[Endpoint, ...]:
-    """The endpoints of one --dns-proxy: one, or for `*:PORT` one for each address family."""
+    """The endpoints of one --dns-proxy. `*:PORT` has one endpoint per address family; other values have only one."""
     if text.startswith(AUTO):
         raise typer.BadParameter(f"--dns-proxy {text} is not possible: give an address, or *:PORT for all")
     endpoints = read_dns([text])

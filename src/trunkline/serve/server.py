@@ -53,7 +53,7 @@ Share = Callable[[Node, Members], Sharing]
 """Creates the exchange from a node and the members of its cluster."""
 
 INIT_PID = 1
-"""The process id of a container's first process: when it exits, the kernel ends all others."""
+"""The process id of a container's first process: when it exits, the kernel ends all processes in the container."""
 
 
 class Server:
@@ -96,8 +96,10 @@ class Server:
         self._upgrading: asyncio.Task[None] | None = None
 
     async def run(self, old_process: ProcessChannel | None) -> None:
-        """Runs until the process ends: running HTTP requests end first, then the node. `old_process` is the process
-        that this one replaces, if any."""
+        """Runs until the process is stopped. The running HTTP requests then finish before the node stops.
+
+        In a hot upgrade, `old_process` is the channel to the process that this process replaces.
+        """
         if old_process:
             old_process.send(LOADED)
             await old_process.receive()  # waits for TAKE_OVER

@@ -1,4 +1,5 @@
-"""The start options of a node. Each is declared once: its flag is the name of a parameter, with dashes."""
+"""The start options of a node. Each option is declared once, as a parameter of `Settings`. Its flag is the parameter's
+name with dashes instead of underscores."""
 
 from __future__ import annotations
 
@@ -40,8 +41,8 @@ class Settings:
             list[str] | None,
             typer.Option(
                 envvar="TRUNKLINE_DNS",
-                help=f"ADDRESS:PORT for DNS, UDP and TCP; repeatable; default: {DEFAULT_DNS}. *:PORT is all addresses, "
-                "auto:PORT all on which the port is free.",
+                help=f"ADDRESS:PORT for DNS, UDP and TCP; repeatable; default: {DEFAULT_DNS}. *:PORT uses all "
+                "addresses; auto:PORT uses each address where the port is free.",
             ),
         ] = None,
         dns_xdp: Annotated[
@@ -49,8 +50,8 @@ class Settings:
             typer.Option(
                 metavar="INTERFACE",
                 help="Answer UDP queries that arrive at this network interface through AF_XDP, past the kernel's "
-                "network stack and firewall; repeatable. INTERFACE:copy turns off zero copy, INTERFACE:generic also "
-                "the driver's native mode.",
+                "network stack and firewall; repeatable. INTERFACE:copy turns off zero copy; INTERFACE:generic also "
+                "turns off the driver's native mode.",
             ),
         ] = None,
         dns_proxy: Annotated[
@@ -104,15 +105,15 @@ class Settings:
             list[str] | None,
             typer.Option(
                 metavar="ADDRESS",
-                help="The address that NOTIFY and zone transfers from primary servers leave from; repeatable, for IPv4 "
-                "and IPv6; default: that of --dns.",
+                help="The source address for NOTIFY and for requests to primary servers; repeatable, for IPv4 and "
+                "IPv6; default: the address of --dns.",
             ),
         ] = None,
         follow: Annotated[
             str,
             typer.Option(
                 metavar="URL",
-                help="Run as a replica of the node at this URL; answers and failover continue while that is down.",
+                help="Run as a replica of the node at this URL; answers and failover continue while that node is down.",
             ),
         ] = "",
         follow_token_file: Annotated[
@@ -153,7 +154,7 @@ class Settings:
             str | None,
             typer.Option(
                 help="ADDRESS:PORT for /metrics, /healthz and /readyz without a token; /metrics of the API then needs "
-                "one.",
+                "a token.",
             ),
         ] = None,
         log_format: options.InFormat = options.LogFormat.TEXT,

@@ -1,4 +1,4 @@
-"""What started this process: systemd, which gets its status through the protocol of sd_notify(3), or a terminal."""
+"""Finds out whether systemd or a terminal started this process, and reports the status to systemd (sd_notify(3))."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ class Systemd:
         process's id, and conclude that it is not watched.
         """
         address = environment.get("NOTIFY_SOCKET", "")
-        if not address.startswith(("/", "@")):  # not a Unix socket, but one between virtual machines
+        if not address.startswith(("/", "@")):  # a vsock address (for virtual machines), not a Unix socket
             address = ""
         pid = str(os.getpid())
         is_watched = environment.pop("WATCHDOG_PID", pid) == pid

@@ -7,9 +7,13 @@
                                     ◄──  SERVING
     stops;              OWNER       ──►  reports to systemd from now on
 
-If the new process fails before OWNER, the old one resumes its work. The messages travel over a socket pair, the
-channel, and each process notices the other's exit when that closes. The queues of AF_XDP have one reader at a time: the
-new process reads them as soon as the old one has stopped its engine.
+If the new process fails before OWNER, the old process resumes its work.
+
+The messages travel over a socket pair, the channel. When the channel closes, a process knows that the other process has
+exited.
+
+The queues of AF_XDP have one reader at a time: the new process reads them as soon as the old process has stopped its
+engine.
 """
 
 from __future__ import annotations
@@ -37,7 +41,7 @@ START_TIMEOUT = 120.0
 """Seconds within which a new process must serve. It usually needs one or two seconds."""
 
 STOP_TIMEOUT = 5.0
-"""Seconds to wait for a failed new process to exit by itself. After SIGTERM, it gets this time again."""
+"""Seconds to wait for a failed new process to exit by itself. After SIGTERM, the wait is as long again."""
 
 
 class UpgradeFailed(Exception):

@@ -108,7 +108,8 @@ class UrlFile:
 
     @contextmanager
     def _folder_locked(self) -> Iterator[None]:
-        """Keeps other nodes from claiming or removing the file. Raises BlockingIOError if another is doing so now."""
+        """Keeps other nodes from claiming or removing the file. Raises BlockingIOError if another node holds the
+        folder's lock."""
         folder = os.open(self._state, os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC)
         try:
             fcntl.flock(folder, fcntl.LOCK_EX | fcntl.LOCK_NB)
