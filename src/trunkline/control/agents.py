@@ -100,7 +100,7 @@ def location_statuses(node: Node) -> dict[str, LocationStatus]:
 
 
 def checks(node: Node, addresses: Sequence[str], last: int) -> tuple[CheckedTask, ...]:
-    """The newest results of each check of these addresses at each location, `last` for each. Raises NotFound."""
+    """The newest results for these addresses: up to `last` results per check and location. Raises NotFound."""
     for name in addresses:
         if name not in node.config.addresses:
             raise NotFound(Reason("not_found", kind="address", name=name))
@@ -122,9 +122,10 @@ def _reports(node: Node, message: Reports, now: float) -> Iterable[Report]:
 
 
 def _host_news(node: Node, message: Reports, now: float) -> Iterator[HostNews]:
-    """The lookups of flattened hosts in a message, and the offsets of zone serials.
+    """What a message reports about flattened hosts: lookups, and offsets of zone serials.
 
-    Only nodes make lookups with a client subnet and change serials. If an agent sends these, they are ignored.
+    Only nodes make lookups with a client subnet, and only nodes change serials. If an agent sends such a lookup or an
+    offset, it is ignored.
     """
     is_node = message.place in node.config.nodes
     for report in message.lookups:

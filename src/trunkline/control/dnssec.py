@@ -81,7 +81,7 @@ async def check_parent(node: Node, name: str, lookup: parent_zone.Lookup) -> Par
 
 
 def roll_key(name: str) -> Change:
-    """Adds a new key, so that the zone is signed with both.
+    """Adds a new key, so that the zone is signed with both the old and the new key.
 
     The change is refused with NotFound, or with DocumentError if the zone is not signed, still has an old key, or is
     moving.
@@ -106,8 +106,8 @@ async def retire_old_key(node: Node, name: str, lookup: parent_zone.Lookup) -> R
     """Schedules the deletion of the old key for the time when no cache needs it any more. By then the old DS record has
     expired from caches, and so have the records that only the old key signed (RFC 7583 sections 3.2.2 and 3.3.1).
 
-    Queries every server of the parent zone. Raises DocumentError if none of them answers, or if any of them still has
-    the old DS record or lacks the new one. Raises NotFound for an unknown zone.
+    Queries every server of the parent zone. Raises DocumentError if no server answers, or if any server still has the
+    old DS record or lacks the new one. Raises NotFound for an unknown zone.
     """
     keys = _require_keys(node.config, name)
     if len(keys.keys) == 1:

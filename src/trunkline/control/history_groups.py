@@ -14,12 +14,12 @@ from trunkline.results.documents import ChangeGroup, ChangeKind, RecordedChange
 from trunkline.store.contract import StoredChange
 
 MAX_GROUPED_CHANGES = 5000
-"""The most changes of one write that are examined."""
+"""The maximum number of changes of one write that are examined."""
 
 MAX_GROUPS = 5
 
 MAX_DIFFERENCES = 10
-"""The most differences that a group lists."""
+"""The maximum number of differences that a group lists."""
 
 
 def group_changes(

@@ -51,7 +51,10 @@ def rotate_cookie_secret() -> Change:
 
 
 def release_brake(node: Node) -> Change:
-    """Releases the changes that the brake holds, on all nodes. It is refused with NotFound if this node holds none."""
+    """Releases the changes that the brake holds, on all nodes.
+
+    It is refused with NotFound if the brake holds no changes at this node.
+    """
 
     def derive(present: Config) -> Draft:
         if node.publisher.held is None:

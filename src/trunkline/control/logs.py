@@ -41,8 +41,8 @@ from trunkline.store.json_object import fields_of
 T = TypeVar("T", bound=Logged)
 
 MAX_NAMES_PER_MOMENT = 500
-"""The most access domains that are listed for one moment: a time at which answers changed. The number is divided
-equally among the moment's changes."""
+"""The maximum number of access domains that are listed for one moment. A moment is a time at which answers changed. The
+number is divided equally among the moment's changes."""
 
 MIN_GROUPED_CHANGES = 4
 """A write with at least this many changes is summed up in groups."""
@@ -50,15 +50,16 @@ MIN_GROUPED_CHANGES = 4
 MAX_CACHED_WRITES = 2000
 
 _groups_by_write: dict[tuple[int, float, Role, tuple[str, ...], tuple[int, ...]], tuple[ChangeGroup, ...]] = {}
-"""The groups of writes by revision, time and what the reader may see. Open pages read the same writes after every
-change."""
+"""A cache of each write's groups. The key is the write's revision and time, and what decides the reader's rights. The
+cache helps because open pages read the same writes again after every change."""
 
 
 class _Log(NamedTuple):
     name: str
     adapter: TypeAdapter[Any]
     sentence_fields: Mapping[str, str]
-    """For each field with a reason, the field with its sentence. Entries of earlier releases have only the sentence."""
+    """Name of a field that holds a reason → name of the field that holds the same reason as a sentence. Entries from
+    earlier releases have only the sentence."""
 
 
 _LOGS: Mapping[type[Logged], _Log] = {

@@ -1,4 +1,4 @@
-"""The results that health checks would have if a server failed, or the path from a line to it."""
+"""The results that health checks would have if a server failed, or if the path from a line to the server failed."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ ASSUMED_FAILURE = Verdict(TaskState.ALERT, Reason("assumed"))
 
 
 class Cut(NamedTuple):
-    """The checks of an address that some lines cannot reach."""
+    """The check results that an address would have if some lines could not reach it."""
 
     verdicts: Verdicts
     reports: ReportsByTask

@@ -97,16 +97,16 @@ class Decision:
     """The client's line that decided the choice. If the policy used no line, but health differs by line, this is the
     line whose health was used."""
     not_chosen: MemberReasons = field(default_factory=dict)
-    """Why available members were not chosen, if the policy `fastest` or a sticky list passed them over."""
+    """For each available member that the policy `fastest` or a sticky list skipped: why it was not chosen."""
     is_spilled: bool = False
-    """Whether spill-over divides the clients on these lines, in place of the policies."""
+    """Whether the clients on these lines are distributed by spill-over instead of by the policies."""
 
 
 def keys_of(config: Config, names: Iterable[str], type_: str) -> Iterator[str]:
     """Yields the keys of the access domains that could answer these names, whether or not they exist.
 
-    For each name, the name itself comes first, and then its wildcards, the closest first. A name that exists hides all
-    wildcards above it, from itself and from the names below it (RFC 4592 section 3.3.1).
+    For each name, the name itself comes first, and then its wildcards, the closest first. If a name exists, the
+    wildcards above it answer neither for that name nor for the names below it (RFC 4592 section 3.3.1).
     """
     for name in names:
         yield from _keys_at(config, name, type_)
@@ -256,7 +256,7 @@ def _addresses(
             first = _comes_first(ref.address, chosen_names, order)
             reason = why_not(ref, status, config.pools[pool_name].policy, chosen.served, chosen_names, first=first)
         status_on_all_lines = state.availability.addresses[ref.address]
-        if status_on_all_lines.is_split:  # the address is up for some lines and down for others, so name them
+        if status_on_all_lines.is_split:  # the address is up for some lines and down for others: say which lines
             split_reason = status_on_all_lines.reason
             reason = split_reason if reason is status.reason else several([reason, split_reason])
         yield Considered(
@@ -284,8 +284,10 @@ def _comes_first(name: str, chosen: Sequence[str], order: Sequence[str]) -> bool
 
 
 def drain_or_disable(state: DecisionState, decision: Decision, lines: Sequence[str]) -> Reason | None:
-    """Compares draining the client's pool with disabling it. Returns a reason that names the pools that a client on
-    these lines would get in each case; None if both cases give the same pools.
+    """Compares draining the client's pool with disabling it.
+
+    Returns a reason that says, for each of the two cases, which pools a client on these lines would get. Returns None
+    if both cases give the same pools.
 
     A drained pool keeps its lines, so its clients get the line `default`, as if the pool were down. A disabled pool has
     no lines, so its clients get the next wider line, such as the line of the whole carrier.

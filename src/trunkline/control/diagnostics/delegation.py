@@ -38,7 +38,7 @@ CANNOT_SEND = (errno.ENETUNREACH, errno.EADDRNOTAVAIL, errno.EAFNOSUPPORT, errno
 """Errors that are not the server's fault, such as on a machine without IPv6."""
 
 SERVER_FAILS = ("nameserver_silent", "nameserver_not_authoritative")
-"""The codes of the reasons for a name server that was queried, and has not answered for the zone."""
+"""The reason codes which mean that a name server was queried but did not answer for the zone."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,7 +51,7 @@ class _AtParent:
 
 
 def lookup_for(node: Node, zone: Zone, destinations: Destinations) -> parent_zone.Lookup:
-    """How to query for this zone if the request has no options."""
+    """The `Lookup` for checking this zone when the API request specifies no options."""
     parent, port = read_primary(zone.parent_server) if zone.parent_server else (None, DNS_PORT)
     return parent_zone.Lookup(parent=parent, port=port, node_resolvers=node.resolvers, destinations=destinations)
 
@@ -80,8 +80,8 @@ async def observe_delegation(config: Config, zone: Zone, lookup: parent_zone.Loo
 
 
 async def delegated_elsewhere(zone: Zone, lookup: parent_zone.Lookup) -> tuple[str, ...]:
-    """The name servers that the parent delegates to, if none of them is in the zone's own NS records. Otherwise the
-    result is empty."""
+    """If the parent delegates only to name servers that are not in the zone's own NS records, returns those name
+    servers. Otherwise the result is empty."""
     at_parent = await _query_parent(zone, keys=None, lookup=lookup)
     delegated = at_parent.nameservers
     return tuple(sorted(delegated)) if delegated.isdisjoint(listed_nameservers(zone)) else ()
@@ -129,7 +129,7 @@ def _without_faults(zone_ns: tuple[str, ...], servers: Sequence[NameServer]) -> 
 
 
 async def _query_parent(zone: Zone, keys: ZoneKeys | None, lookup: parent_zone.Lookup) -> _AtParent:
-    """Queries the servers of the parent zone. The first that gives a usable response decides."""
+    """Queries the servers of the parent zone. The first usable response determines the result."""
     origin = dns.name.from_text(zone.name)
     try:
         parent_addresses = await lookup.parent_servers(origin)
@@ -161,7 +161,8 @@ def _ds_problems(zone: Zone, keys: ZoneKeys | None, ds_records: dns.rdataset.Rda
 
 
 def _glue_problems(zone: Zone, delegated: frozenset[str], response: dns.message.Message) -> list[Reason]:
-    """A problem for each name server inside the zone whose glue is missing, or has an address that the zone does not.
+    """Checks the glue of each name server that is inside the zone. It is a problem if the glue is missing, or if the
+    glue has an address that the zone does not have.
 
     Glue that lacks some of the addresses does no harm, because resolvers get them from the zone.
     """
@@ -195,7 +196,7 @@ def nameservers_in(response: dns.message.Message, origin: dns.name.Name) -> froz
 
 
 def _differences(delegated: frozenset[str], listed: Sequence[str]) -> list[Reason]:
-    """How the NS records that the parent has `delegated` to differ from those `listed` in the zone itself."""
+    """How the name servers at the parent (`delegated`) differ from those in the zone's own NS records (`listed`)."""
     if not delegated or delegated == frozenset(listed):
         return []
     differences = {"parent_omits": set(listed) - delegated, "parent_adds": delegated - set(listed)}

@@ -1,6 +1,6 @@
 """Repeats the check of the delegation for the zones with `watch_delegation`, and reports what it finds as problems.
 
-Every node checks by itself, so each has a recent result. Only one of them sends the alerts.
+Every node checks by itself, so each has a recent result. Only one node sends the alerts.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ from trunkline.runtime.destinations import DEFAULT, Destinations
 from trunkline.runtime.logs import log
 
 MAX_ZONES_AT_ONCE = 20
-"""The most zones that one step checks."""
+"""The maximum number of zones that one step checks."""
 
 CHECK_TIMEOUT = 120
 """Seconds that the check of one zone may take, with all its queries."""
@@ -33,7 +33,7 @@ SAVE_DELAY = 1.0
 
 
 class DelegationWatch(Loop):
-    """Checks each watched zone when it is due, and at once when its NS records or the settings of the check change."""
+    """Checks each watched zone when it is due. A change of its NS records or check settings makes it due at once."""
 
     name = "delegations"
     triggers = frozenset({Trigger.DOCUMENTS})
@@ -48,7 +48,7 @@ class DelegationWatch(Loop):
         self._all_zones: Mapping[str, Zone] = {}
         self._watched: Mapping[str, Zone] = {}
         self._changed: set[str] = set()
-        """The zones that have changed since their last check, in a way that matters to it."""
+        """The zones that have changed since their last check, in a way that can affect the result of the check."""
 
     def status(self, zone: str) -> WatchedDelegation | None:
         """The last result for a zone; None if it is not watched, or has not been checked yet."""
@@ -57,7 +57,7 @@ class DelegationWatch(Loop):
 
     async def step(self, now: Now) -> Outcome:
         """Checks the zones that are due."""
-        if not self._node.config.documents:  # they have not been read yet
+        if not self._node.config.documents:  # the documents have not been read yet
             return Outcome()
         if self._saved is None:
             return await self._resume()
@@ -132,6 +132,9 @@ def _findings(states: Mapping[str, DelegationState], *, are_resumed: bool = Fals
 
 
 def _no_longer_watched(finding: Finding) -> Finding:
-    """The last report of a problem whose zone is no longer watched. The alert about its end then claims no repair."""
+    """The last report of a problem whose zone is no longer watched.
+
+    The report says that the watch has ended, so that the closing alert does not claim that the problem was repaired.
+    """
     parameters = dict(finding.reason.parameters)
     return replace(finding, reason=Reason(finding.reason.code, **parameters, ended=Reason("watch_ended")))

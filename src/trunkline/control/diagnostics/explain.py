@@ -35,7 +35,7 @@ from trunkline.lines.table import Match
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.diagnostics import Explanation
-from trunkline.steering.choice import ZONE_RECORDS, Draw
+from trunkline.steering.choice import ZONE_RECORDS, Choice, Draw
 from trunkline.steering.flatten import alias_choice
 
 MAX_CHAIN_LENGTH = 16
@@ -87,8 +87,11 @@ async def explain_at(node: Node, name: str, client: str, type_: str, at: float) 
 def _explain(
     state: DecisionState, type_: str, client: str, answer: DnsAnswer, at: float | None = None, node: Node | None = None
 ) -> Explanation:
-    """Explains an answer. For the present, pass `node`: its lookups of flattened hosts are added to the explanation.
-    For the past, pass the time `at`; lookups have no history."""
+    """Explains an answer.
+
+    For the present, pass `node`: the node's lookups of flattened hosts are then added to the explanation. For the past,
+    pass the time `at` instead. The explanation then has no lookups, because past lookups are not stored.
+    """
     match = state.table.find(client)
     decision = find_decision(state, answer.names, type_, match)
     if decision:
@@ -96,9 +99,11 @@ def _explain(
         decision = without_empty_hosts(state, decision, match.lines)
         decision = for_client(decision, client)
     alias = None if decision else find_alias(state.config, answer.names, type_)
-    choice = alias_choice(alias) if alias else None
+    choice: Choice | None = None
     if decision:
         choice = decision.choice
+    elif alias:
+        choice = alias_choice(alias)
     reason = choice.reason if choice else why_unsteered(state.config, answer.names, type_)
     if at is not None and decision and spills_over(decision.domain, state.config):
         reason = several([reason, Reason("spill_unknown")])

@@ -19,14 +19,14 @@ NO_IPS = Reason("host_gives_no_ips")
 
 
 def find_alias(config: Config, names: Iterable[str], type_: str) -> Alias | None:
-    """The ALIAS record that answers the first of these names that has one. It may be at a wildcard."""
+    """Tries these names in order, and returns the first ALIAS record that answers. The record may be at a wildcard."""
     if not config.aliases:
         return None
     return next((config.aliases[key] for key in keys_of(config, names, type_) if key in config.aliases), None)
 
 
 def without_empty_hosts(state: DecisionState, decision: Decision, client_lines: Sequence[str]) -> Decision:
-    """Removes the flattened addresses whose hosts have no IP address for this client from the decision.
+    """Removes from the decision each flattened address whose host has no IP address for this client.
 
     If nothing would remain, the decision is returned as it is.
     """

@@ -176,7 +176,8 @@ async def query_ds(name: str, address: str, lookup: Lookup) -> dns.rdataset.Rdat
 def judge(ds_sets: Sequence[dns.rdataset.Rdataset], keys: ZoneKeys | None) -> tuple[bool, Reason]:
     """Whether validating resolvers accept the zone's answers with these DS records, and why.
 
-    `ds_sets` has the DS records of each server of the parent zone. `keys` sign the zone; None means it is unsigned.
+    `ds_sets` has the DS records of each server of the parent zone. `keys` are the zone's signing keys, or None if the
+    zone is unsigned.
     """
     if keys is None:
         has_ds = any(ds_sets)
@@ -196,8 +197,8 @@ def signing_step(
 ) -> Reason:
     """The next step in signing the zone or in rolling its key.
 
-    `ds_sets` has the DS records of each server of the parent zone, or is empty if the parent was not queried. Steps
-    that these records show to be done are skipped.
+    `ds_sets` has the DS records of each server of the parent zone, or is empty if the parent was not queried. If
+    these records show that a step is already done, that step is skipped.
     """
     if keys is None:
         return Reason("signing_begins" if zone.dnssec else "not_signed")

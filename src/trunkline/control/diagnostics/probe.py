@@ -1,4 +1,4 @@
-"""The network probe, which shows the answer for one client of each line, and the test that this node answers at all.
+"""The network probe, which shows the answer for one client of each line, and a test of whether this node answers DNS.
 
 The probe sends one query to the DNS port, to check that the port responds. It gets the answers for the lines directly
 from the engine, because queries to the port would count as users' queries, and could be rate-limited.
@@ -74,9 +74,10 @@ async def probe(node: Node, name: str, type_: str = "A", lines: Sequence[str] | 
 
 
 def _default_lines(node: Node, name: str, type_: str) -> list[str]:
-    """The lines to show if the user names none, with `default` last.
+    """The lines to show if the user specifies no lines, with `default` last.
 
-    They include the lines of the access domain that answers the name, which may be at the end of a CNAME chain.
+    They include the lines of the access domain that answers the name. That access domain may be at the end of a CNAME
+    chain.
     """
     config = node.publisher.compiled.config
     names = query_engine(node, name, type_, UNKNOWN_CLIENT).names
@@ -168,10 +169,10 @@ def _reason_and_rule(node: Node, names: tuple[str, ...], type_: str, client: str
 async def query_self(node: Node) -> str:
     """Queries the SOA record of a zone, and returns the question. Raises NotReady if the response is wrong or missing.
 
-    Anycast sites withdraw their routes when this test fails. So it ignores the store, other nodes and the age of the
-    documents: otherwise one lost store would take all sites off the network. For the same reason only zones that this
-    node already serves are queried. After a wrong response the next zone is tried, because the first may have just
-    been deleted.
+    Anycast sites withdraw their routes when this test fails. So the test ignores the store, other nodes and the age of
+    the documents: otherwise one lost store would take all sites off the network. For the same reason, only zones that
+    this node already serves are queried. After a wrong response the next zone is tried, because the queried zone may
+    have just been deleted.
     """
     if not node.dns:
         raise NotReady("this node listens on no DNS port")

@@ -36,8 +36,9 @@ OTHER_LINE_RULES = FALLBACK_TO_OTHER_LINES.union(FALLBACK_RULES)
 
 @dataclass(frozen=True, slots=True)
 class Failing:
-    """What is assumed to fail: addresses, all addresses of pools, and all addresses that serve a line or a line below.
+    """What is assumed to fail.
 
+    For `pools`, all their addresses fail. For `lines`, all addresses fail that serve such a line or a line below it.
     `cuts` are texts such as `server-telecom:mobile`: the address fails only at the locations on that line.
     """
 
@@ -48,7 +49,7 @@ class Failing:
 
 
 async def simulate(node: Node, failing: Failing) -> Simulation:
-    """What would happen if the checks of these addresses failed, with the current documents and health otherwise.
+    """What would happen if the checks of these addresses failed. The documents and all other checks stay as they are.
 
     Changes that the brake holds now are included, because releasing the brake would apply them too.
 
@@ -99,7 +100,10 @@ def failing_addresses(failing: Failing, config: Config) -> tuple[str, ...]:
 
 
 def _read_cuts(text: str, config: Config) -> list[tuple[str, str]]:
-    """Each address that ADDRESS:LINE means, with the line. Names and IPv6 addresses may contain colons."""
+    """Parses ADDRESS:LINE into one (address name, line) pair for each address that ADDRESS refers to.
+
+    The text is split at its last colon, because names and IPv6 addresses may contain colons.
+    """
     address, _, line = text.replace("：", ":").rpartition(":")
     if not (address.strip() and line.strip()):
         raise DocumentError([Problem("query", "cut", Reason("not_a_cut", given=repr(text)))])
@@ -196,9 +200,10 @@ def _simulate(
 
 
 def _new_rankings(ranker: Ranker, addresses: Iterable[str]) -> dict[str, list[Ranking]]:
-    """For each address, the new orders of the lists that contain it and have the policy `fastest`.
+    """For each address, the new rankings of the lists that contain the address and have the policy `fastest`.
 
-    If health is not judged by line, only a new order moves a line's clients away from an address they cannot reach.
+    If health is not judged by line, a new ranking is the only thing that moves a line's clients away from an address
+    that they cannot reach.
     """
     config = ranker.config
     if config.settings.by_line or not config.rankings:
@@ -220,7 +225,8 @@ def _lost_lines(before: Compiled, after: Compiled, keys: Iterable[str]) -> Itera
     """Lines whose clients are served on their own line now, but would not be."""
     for key in keys:
         old_choices = before.choices.get(key, {})
-        # With health by line, a view may have more lines after the failure. Its old choice is found without them.
+        # With health by line, a view may have more lines after the failure. To find the view's old choice, leave out
+        # those extra lines.
         old_lines = frozenset().union(*old_choices)
         for view, new in after.choices.get(key, {}).items():
             old_view = tuple(line for line in view if line in old_lines)
@@ -233,8 +239,10 @@ def _lost_lines(before: Compiled, after: Compiled, keys: Iterable[str]) -> Itera
 
 
 def _fallbacks(before: Compiled, after: Compiled, keys: Iterable[str]) -> Iterator[Fallback]:
-    """The access domains that would newly use a fallback rule, or use it for more lines than now. With health by line,
-    they include those for which further clients would reach none of their servers."""
+    """The access domains that would start to use a fallback rule, or would use it for more lines than now.
+
+    With health by line, an access domain is also included if more of its clients than now would reach no server.
+    """
     for key in keys:
         old_choices = before.choices.get(key, {})
         present = {(choice.rule, choice.fallback_line) for choice in old_choices.values()}

@@ -31,7 +31,8 @@ def for_network(choice: Choice, client: str) -> tuple[Choice, MemberReasons]:
 
 
 def _spilled_for_network(choice: Choice, network: Network) -> tuple[Choice, MemberReasons]:
-    """Narrows a choice with spill-over down to one address. Its steps then begin with those of the usual choice."""
+    """Narrows a choice with spill-over down to one address. The steps of the result begin with the steps of the usual
+    choice, which is the choice without spill-over."""
     pool = winner(network, "pool", choice.pools)
     address = winner(network, "address", pool.addresses)
     not_chosen = MemberReasons()
@@ -55,7 +56,7 @@ def _why_not_share(shares: Sequence[ClientShare], network: Network, drawn: str) 
 
 
 def _pool_for_network(pool: ChosenPool, network: Network, not_chosen: MemberReasons) -> ChosenPool:
-    """The pool with only the addresses that the network can get. Adds a reason for each other one to `not_chosen`."""
+    """The pool with only the addresses that the network can get. Each removed address gets a reason in `not_chosen`."""
     if pool.draw is not Draw.STICKY:
         return pool
     drawn = winner(network, "address", pool.addresses)

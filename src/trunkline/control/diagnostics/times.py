@@ -1,4 +1,4 @@
-"""Adds the present times to the explanation of a choice by the policy `fastest`.
+"""Adds the currently measured response times to the explanation of a choice by the policy `fastest`.
 
 The choice follows from a stored order, which changes only when another member stays faster for some time. So the chosen
 member may no longer be the fastest, and its current times may come from other locations.
@@ -18,22 +18,25 @@ from trunkline.steering.choice import FALLBACK_RULES, Choice
 from trunkline.steering.ranking import MIN_GAIN_DURATION, Measurement
 
 Measure = Callable[[Owner, str], Mapping[str, Measurement]]
-"""Returns the measurements of a list's members, by name. It gets the list's owner (a pool or an access domain), and the
-name of the member that the client gets."""
+"""Returns the measurements of a list's members, by name. Its arguments are the list's owner (a pool or an access
+domain) and the name of the member that the client gets."""
 
 MemberReasons = dict[tuple[str, str], Reason]
-"""Why members are not chosen, by (pool, address) for an address and by ("", pool) for a pool."""
+"""Why members are not chosen. The key is (pool, address) for an address, and ("", pool) for a pool."""
 
 
 def with_times(choice: Choice, domain: AccessDomain, config: Config, measure: Measure) -> tuple[Choice, MemberReasons]:
     """The choice with the measured times in its reasons, and why the other members of its lists were not chosen."""
     not_chosen = MemberReasons()
-    if choice.spill:  # times decide only the usual choice
+    if choice.spill:  # response times affect only the usual choice, which is the choice without spill-over
         usual, _ = with_times(choice.usual, domain, config, measure)
         return replace(choice, spill=choice.spill._replace(usual=usual)), not_chosen
 
     def explained(steps: tuple[Reason, ...], owner: Owner, list_name: str, chosen: str) -> tuple[Reason, ...]:
-        """The steps for one list, with times in the last step. `list_name` is a pool's name, or "" for the pools."""
+        """The steps for one list, with response times in the last step.
+
+        `list_name` is the pool's name for a list of addresses, or "" for the access domain's list of pools.
+        """
         if choice.rule in FALLBACK_RULES or not find_policy(owner.policy).by_time:
             return steps
         measured = measure(owner, chosen)

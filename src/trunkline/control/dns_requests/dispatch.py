@@ -22,7 +22,7 @@ from trunkline.snapshot.snapshot import RequestKinds
 
 Respond = Callable[[Node, bytes, str, str], AsyncIterator[bytes]]
 """A function that yields the responses to a message. Its arguments are the node, the message, the client's IP address,
-and "udp" or "tcp". The question of the message names a zone of this node; the rest may be malformed."""
+and "udp" or "tcp". The name in the question is a zone of this node; the rest of the message may be malformed."""
 
 
 class Dispatch:
@@ -38,8 +38,11 @@ class Dispatch:
         }
 
     async def responses(self, message: bytes, client: str, transport: str) -> AsyncIterator[bytes]:
-        """Yields the responses to a message that arrived over "udp" or "tcp"; nothing if it must not be answered. A
-        zone transfer has many responses, of which only the first counts in the metrics."""
+        """Yields the responses to a message that arrived over "udp" or "tcp".
+
+        Yields nothing if the message must not be answered. A zone transfer has many responses, but the metrics count
+        only the first response.
+        """
         engine = self._node.engine
         is_first = True
         async for response in self._responses(message, client, transport):

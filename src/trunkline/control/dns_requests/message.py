@@ -46,8 +46,8 @@ def rcode_of(message: bytes) -> int:
 
 
 def question_of(message: bytes) -> bytes:
-    """The question of a message in wire format; empty unless there is exactly one, and it is well-formed. In an UPDATE,
-    the question names the zone."""
+    """The question of a message, in wire format. Empty unless the message has exactly one question, and that question
+    is well-formed. In an UPDATE, the question holds the name of the zone."""
     try:
         _, name_length = dns.name.from_wire(message, HEADER)
     except dns.exception.DNSException:

@@ -1,4 +1,4 @@
-"""Takes from the engine what it cannot answer by itself:
+"""Receives the requests that the engine cannot answer by itself:
 
 - UDP messages that are not ordinary queries
 - signed UDP queries, each with the engine's answer, which only needs a signature
@@ -19,14 +19,14 @@ from trunkline.node.node import Node
 from trunkline.runtime.supervise import note_internal_error
 
 MAX_UDP_REQUESTS = 64
-"""The most UDP requests that are handled at the same time. Further requests are ignored, and their clients repeat
-them."""
+"""The maximum number of UDP requests that are handled at the same time. Further requests are ignored, and their clients
+repeat them."""
 
 MAX_CONNECTIONS = 64
-"""The most TCP connections that are served at the same time."""
+"""The maximum number of TCP connections that are served at the same time."""
 
 MAX_CONNECTIONS_PER_CLIENT = 16
-"""The most TCP connections from one IP address that are served at the same time."""
+"""The maximum number of TCP connections from one IP address that are served at the same time."""
 
 SEND_TIMEOUT = 30.0
 """Seconds that a client may take to receive a part of a response."""
@@ -161,7 +161,7 @@ class Connections:
 
     def _make_room(self, client: str) -> bool:
         """Makes room for a new connection from this client: if a limit is reached, the connection that has been idle
-        longest is closed. Returns False if that is needed, but no connection is idle."""
+        longest is closed. Returns False if a limit is reached and no idle connection can be closed."""
         client_tasks = {task for task, address in self._clients.items() if address == client}
         candidates: Container[asyncio.Task[None] | None]
         if len(client_tasks) >= MAX_CONNECTIONS_PER_CLIENT:

@@ -33,7 +33,7 @@ from trunkline.snapshot.zone import SERIAL
 from trunkline.snapshot.zone_copy import ZoneCopy, copy_zone
 
 MESSAGE_SIZE = 32_000
-"""The most bytes of records in one message. The question and a signature are added to this."""
+"""The maximum bytes of records in one message. The question and a signature are added to this."""
 
 MIN_PAYLOAD = 512
 """Bytes of a response over UDP that every client accepts."""
@@ -45,7 +45,7 @@ _OPT = b"\0" + int(RdataType.OPT).to_bytes(2) + MAX_PAYLOAD.to_bytes(2) + bytes(
 """An OPT record without options, for clients that use EDNS (RFC 6891 section 6.1.1)."""
 
 MAX_COPIES = 4
-"""The most copies that are kept of one zone."""
+"""The maximum number of copies that are kept of one zone."""
 
 RECORDS_AT_ONCE = 1000
 """How many records `_set_of` adds in one step. Other threads can run only between the steps."""
@@ -120,11 +120,11 @@ def may_transfer(zone: Zone, client: str, signature: Signature | None) -> bool:
 
 
 def _restricted(copy: ZoneCopy, zone: Zone, permissions: Sequence[UpdatePermission]) -> ZoneCopy:
-    """The copy with only the records that these permissions allow to change. Tools such as ExternalDNS find their
+    """The copy with only the records that a key with these permissions may change. Tools such as ExternalDNS find their
     records through a transfer."""
     origin = zone.contents.origin
-    # The name of each record ends with a pointer to the question. To be parsed, it needs a header and question before
-    # it.
+    # The name of each record ends with a pointer to the question. So a name can be parsed only if a header and a
+    # question are put in front of it.
     prefix = bytes(HEADER) + to_wire(origin)
     parts = parts_of_names(permissions, origin)
     is_permitted: dict[bytes, bool] = {}  # a cache, by name and type
@@ -239,7 +239,7 @@ class Copies:
         if sending the whole zone is shorter.
 
         Also empty for a zone with flattened addresses on several nodes. For a moment after a change, two nodes may have
-        different addresses for the same serial, and it is unknown which of them the secondary server has.
+        different addresses for the same serial, and it is unknown which addresses the secondary server has.
         """
         if name in self._node.hosts.resolutions.serial_offsets and len(self._node.config.nodes) > 1:
             return ()

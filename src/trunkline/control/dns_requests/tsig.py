@@ -99,8 +99,10 @@ class _Tsig(NamedTuple):
 
 
 class Signature:
-    """The verified signature of a request, which signs the responses with the same key. `size` is the length in bytes
-    of the TSIG record, which is the same in request and response."""
+    """The verified signature of a request. Its method `sign` signs the responses with the same key.
+
+    `size` is the length of the TSIG record in bytes. That length is the same in request and response.
+    """
 
     def __init__(self, key: TsigKey, request: _Tsig, size: int, clock: Callable[[], float] = time.time) -> None:
         self.key = key
@@ -112,8 +114,8 @@ class Signature:
     def sign(self, response: bytes) -> bytes:
         """The response with its signature. Call this for each message of a response, in order."""
         tsig = self._tsig._replace(time=int(self._clock()))
-        # Each MAC covers the previous MAC. After the first message, it covers only the timers of the TSIG record (RFC
-        # 8945 section 5.3.1).
+        # Each MAC covers the previous MAC, the message, and fields of the TSIG record. After the first message, those
+        # fields are only the timers (RFC 8945 section 5.3.1).
         variables = tsig.variables if self._is_first else tsig.timers
         mac = _digest(self.key, _with_length(tsig.mac), response, variables)
         self._tsig = tsig._replace(mac=mac)

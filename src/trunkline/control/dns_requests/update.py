@@ -164,8 +164,10 @@ def _changed(
 
 
 def _gaps(config: Config, changed: ChangedRecords) -> Iterator[str]:
-    """A note for each name that loses its address through the update: once a name or one below it has records, a
-    wildcard no longer answers for it."""
+    """A note for each name that loses its address through the update.
+
+    This happens because a wildcard stops answering for a name as soon as that name, or a name below it, has records.
+    """
     gaps = (gap_at(to_text(name), config) for name, types in changed.sets.items() if types)
     yield from (str(gap.reason) for gap in gaps if gap)
 

@@ -32,8 +32,8 @@ def apply(
 ) -> Change:
     """Creates or replaces these objects. `prune` deletes all other objects that a configuration file can declare.
 
-    `warnings` are about the text that the objects were parsed from. `teams` are the caller's: new objects get the
-    team, and `prune` deletes only objects of these teams. Call `parse_large_zones` first.
+    `warnings` are about the text that the objects were parsed from. `teams` are the caller's teams: new objects are
+    assigned to the caller's team, and `prune` deletes only objects of these teams. Call `parse_large_zones` first.
     """
 
     def derive(present: Config) -> Draft:
@@ -62,7 +62,7 @@ def delete(kind: str, name: str) -> Change:
 
 
 def delete_dynamic_records(name: str, record_type: str | None = None) -> Change:
-    """Deletes the records of a name that came from dynamic updates, for example records that a tool left behind.
+    """Deletes the records that dynamic updates have added at a name, for example records that a tool left behind.
     `record_type` limits this to one type. The change is refused with NotFound if there are no such records."""
     try:
         name = normalize_name(name)
@@ -135,7 +135,7 @@ def belongs_in_file(key: Key) -> bool:
 
 
 def still_referenced(config: Config, key: Key, referrers: Sequence[Key]) -> StillReferenced:
-    """The error that names the referrers of an object, and the objects that depend on it through them."""
+    """The error for an object that is still needed. It lists the direct `referrers`, and the indirect referrers too."""
     kind, name = key
     dependents = references(config, kind, name).referrers
     indirect = [(dependent.kind, dependent.key) for dependent in dependents if dependent.through]
@@ -149,7 +149,10 @@ def still_referenced(config: Config, key: Key, referrers: Sequence[Key]) -> Stil
 
 
 def _pruned_keys(documents: Sequence[Document], present: Config, teams: Sequence[str]) -> list[Key]:
-    """The objects that `prune` deletes. Raises DocumentError if none was sent: an empty file is likely a mistake."""
+    """The objects that `prune` deletes.
+
+    Raises DocumentError if there is something to delete and `documents` is empty: an empty file is likely a mistake.
+    """
     sent_keys = set(map(key_of, documents))
     pruned = [key for key in present.documents if key not in sent_keys and belongs_in_file(key)]
     if teams:

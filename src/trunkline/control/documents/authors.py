@@ -11,10 +11,10 @@ from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
 
 MAX_SILENCE_DAYS = 90
-"""The longest silence. One that lasts for years would be forgotten, like one without an end."""
+"""The maximum length of a silence. A silence of several years would be forgotten, like a silence without an end."""
 
 CLOCK_TOLERANCE = 60
-"""Seconds by which the clock of a client that computes an end may be ahead."""
+"""Seconds by which a client's clock may be ahead. Clients compute the end of a silence with their own clock."""
 
 
 def with_author(document: Document, config: Config, *, by: str, at: float) -> Document:

@@ -14,7 +14,7 @@ from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
 
 MAX_PROBLEMS = 10
-"""The most problems that one error lists. A problem that many access domains share is listed only once."""
+"""The maximum number of problems in one error. A problem that many access domains share is listed only once."""
 
 
 def edit_access_domains(keys: Sequence[str], edit: BulkEdit) -> Change:

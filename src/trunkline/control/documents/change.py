@@ -1,6 +1,6 @@
 """Describes a change of the configuration. `submit.py` carries a change out, and `plan.py` shows what it would do.
 
-An operation, such as a rollback or a key roll, only says which objects follow from the present ones. Validation,
+An operation, such as a rollback or a key roll, only derives new objects from the present ones. Validation,
 permissions, conflicts with other nodes and repeated requests are the same for all operations.
 """
 
@@ -22,7 +22,8 @@ class Draft:
     """The objects that a change writes and deletes, before they are validated."""
 
     put: Sequence[Document] = ()
-    """Objects that the caller has sent. Any problem in them refuses the change, even one that was already stored."""
+    """Objects that the caller has sent. The change is refused if they have any problem, even a problem that their
+    stored versions have too."""
     deleted: Sequence[Key] = ()
     carried_over: Sequence[Document] = ()
     """Objects that come from the store, such as the referrers of a renamed object. They keep their author, and may keep
@@ -87,14 +88,14 @@ class Change:
 
     overwrites: bool = False
     """Whether the objects replace whatever version is stored, as in a PUT. Otherwise the objects depend on the stored
-    versions, and are derived again if another node has changed any of these."""
+    versions, and are derived again if another node has changed any of those stored versions."""
     covers_all: bool = False
     """Whether the change depends on all objects, as a rollback does. Then the node first reads the newest writes of the
     other nodes, and validates all objects."""
     is_urgent: bool = False
     """Whether the change only sets or clears overrides, which must not wait for a slow store."""
     is_undoable: bool = True
-    """Whether an undo can revert the change. It leaves the records from dynamic updates as they are."""
+    """Whether an undo can revert the change. An undo never changes the records from dynamic updates."""
     revision_only: bool = False
     """Whether the caller needs only the new revision. The change then returns as soon as it is stored: it lists no
     differences and no warnings, and does not wait until the engine answers from it."""

@@ -1,4 +1,4 @@
-"""The differences between two versions of the configuration: their fields, and for a zone the record sets."""
+"""The differences between two versions of the configuration: changed fields, and for zones also changed record sets."""
 
 from __future__ import annotations
 
@@ -28,10 +28,10 @@ from trunkline.store.contract import Write
 from trunkline.store.document_codec import body_of, document_of
 
 MAX_DIFFERENCES = 1000
-"""The most differences that are listed for one object. A zone may have a hundred thousand records."""
+"""The maximum number of differences that are listed for one object. A zone may have a hundred thousand records."""
 
 MAX_NAMED_SETS = 20
-"""The most changed record sets of one zone that are listed by name. The others are only counted."""
+"""The maximum number of changed record sets of one zone that are listed by name. The others are only counted."""
 
 
 def document_changes(before: Config, after: Config) -> tuple[DocumentChange, ...]:
@@ -83,8 +83,11 @@ def _change(key: Key, before: Document | None, after: Document | None) -> Docume
 
 
 def _timing(document: Document | None) -> Reason | None:
-    """A note on timing: how a monitor or an access domain affects the failover time, that an access domain is
-    disabled, or the next step for a signed zone."""
+    """A note on the timing of an object.
+
+    For a monitor or an enabled access domain, the note says how the object affects the failover time. For a disabled
+    access domain, it says that the access domain is disabled. For a signed zone, it gives the next step.
+    """
     if type(document) is AccessDomain:
         return _ttl_note("caches_follow_later", document.ttl) if document.enabled else _DISABLED
     if type(document) is Zone:

@@ -19,13 +19,13 @@ from trunkline.snapshot.traffic import queries_with_views
 MAX_EXAMPLES = 20
 
 MAX_LINES = 5
-"""The most lines that a sentence names."""
+"""The maximum number of client lines that one sentence lists."""
 
 _CODES: Mapping[Effect, tuple[str, str]] = {
     "no_answer": ("name_stops_resolving", "names_stop_resolving"),
     "no_server": ("name_loses_server", "names_lose_server"),
 }
-"""The codes of the sentences for one name and for several."""
+"""For each effect, two reason codes: the sentence about one name, and the sentence about several names."""
 
 
 def find_harm(
@@ -43,7 +43,7 @@ def find_harm(
     }
     groups = []
     if unanswered:
-        groups.append(_group("no_answer", unanswered, before, counted, names_types=losses.keep_other_types))
+        groups.append(_group("no_answer", unanswered, before, counted, lists_types=losses.keep_other_types))
     if without_server:
         groups.append(_group("no_server", without_server, before, counted))
     count = sum(group.count for group in groups)
@@ -52,9 +52,9 @@ def find_harm(
 
 
 def _group(
-    effect: Effect, losses: Mapping[str, Loss], before: Answers, counted: Counted, *, names_types: bool = False
+    effect: Effect, losses: Mapping[str, Loss], before: Answers, counted: Counted, *, lists_types: bool = False
 ) -> HarmedNames:
-    """The names with these losses. With `names_types`, the sentence says which record types are affected."""
+    """The names with these losses. With `lists_types`, the sentence says which record types are affected."""
     names = names_of(losses)
     partial_names = names - names_of(key for key, loss in losses.items() if not loss.lines)
     lines = widest_lines(line for loss in set(losses.values()) for line in loss.lines) if partial_names else ()
@@ -72,7 +72,7 @@ def _group(
         single_code if is_one_name else plural_code,
         name=min(names) if is_one_name else None,
         count=None if is_one_name else len(names),
-        types=tuple(sorted({key.rpartition("/")[2] for key in losses})) if names_types else None,
+        types=tuple(sorted({key.rpartition("/")[2] for key in losses})) if lists_types else None,
         lines=lines[:MAX_LINES] if is_only_partial else None,
         more=len(lines) - MAX_LINES if is_only_partial and len(lines) > MAX_LINES else None,
         partly=len(partial_names) if partial_names and not is_only_partial else None,

@@ -1,8 +1,8 @@
 """Finds the problems that a change causes, and checks a change again after other nodes have written.
 
-Another node may write between the validation of a change and its own write. That is a conflict in only two cases: the
-other node changed an object that the change was derived from, or both writes together are invalid, as when one deletes
-a pool and the other refers to it.
+After this node has validated a change, another node may write before this node does. That is a conflict in only two
+cases: the other node changed an object that the change was derived from, or both writes together are invalid, as when
+one write deletes a pool and the other refers to that pool.
 """
 
 from __future__ import annotations
@@ -31,8 +31,8 @@ def find_new_problems(
     """The problems that refuse a change: every problem of a changed object in `put`, and new problems of other objects.
 
     Only the objects in `changed_keys` and their dependents are checked; with None, all objects are. Old problems of
-    other objects are ignored, because a store from an older release may contain objects that are invalid today. These
-    must not block other changes, or restoring an export.
+    other objects are ignored, because a store from an older release may contain objects that are invalid today. Such
+    objects must not prevent other changes or the restoring of an export.
     """
     if zone := _self_contained_zone(before, after, changed_keys):
         return [problem.at(f"{zone.kind} {zone.key}") for problem in zone_problems(zone)]

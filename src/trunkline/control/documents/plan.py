@@ -142,7 +142,7 @@ def _server_names(changes: Sequence[AnswerChange], *sides: Compiled) -> dict[str
     names_by_record: dict[str, set[str]] = {}
     for compiled in sides:
         all_choices = (compiled.choices.get(key, {}) for key in keys)
-        distinct_choices = {id(choices): choices for choices in all_choices}  # equal access domains share theirs
+        distinct_choices = {id(choices): choices for choices in all_choices}  # equal access domains share one dict
         pools = (pool for choices in distinct_choices.values() for choice in choices.values() for pool in choice.pools)
         for address in {address for pool in pools for address in pool.addresses if address.name}:
             for record in address.shown:
@@ -151,7 +151,7 @@ def _server_names(changes: Sequence[AnswerChange], *sides: Compiled) -> dict[str
 
 
 def _warn_of_fallbacks(before: Compiled, after: Compiled) -> list[Problem]:
-    """A warning about the access domains that the change makes use their fallback.
+    """A warning about the access domains that start to use their fallback because of the change.
 
     The list of changed answers may not show this, because the fallback can be the same as the present answer. For
     example, an access domain whose only address is drained keeps answering with that address.
@@ -179,7 +179,10 @@ def _warn_of_dead_ends(published: EngineState, after: Answers) -> list[Problem]:
 
 
 def _warn_of_total_capacities(before: Compiled, after: Compiled) -> list[Problem]:
-    """A warning about the capacities that keep their value, although spill-over changes their meaning."""
+    """A warning about addresses that newly use spill-over and keep their capacity.
+
+    Without spill-over a capacity applies to each node. With spill-over it applies to all nodes together.
+    """
     node_count = len(after.config.nodes)
     if node_count < 2:
         return []
@@ -196,8 +199,11 @@ def _warn_of_total_capacities(before: Compiled, after: Compiled) -> list[Problem
 
 
 def _demand_for(node: Node, present: Compiled, config: Config) -> Demand:
-    """The demand for a forecast. No demand is agreed yet for names that the change brings under spill-over, so they get
-    the measured demand. The forecast then has the shares that the first steps lead to."""
+    """The demand for a forecast.
+
+    If the change turns on spill-over for a name, no demand has been agreed for that name yet, so the measured demand is
+    used instead. The forecast then shows the shares that spill-over will reach after its first steps.
+    """
     agreed = present.demand
     used_addresses = spill_addresses(config)
     if not used_addresses or used_addresses <= present.spill_addresses:

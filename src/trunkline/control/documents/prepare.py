@@ -35,9 +35,12 @@ class PreparedChange:
 def prepare(node: Node, change: Change, principal: Principal, present: Config) -> PreparedChange:
     """Derives the change from the present configuration, and validates the result. Call it in a thread.
 
-    Raises Conflict if the precondition is not met, the draft's refusal if the result is invalid, DocumentError if an
-    older node could not read it, Forbidden if it affects what the principal's teams do not own, and whatever
-    `change.derive` raises.
+    Raises whatever `change.derive` raises, and also:
+
+    - Conflict if the precondition is not met
+    - the error from the draft's `refusal` if the result is invalid
+    - DocumentError if an older node could not read the changed objects
+    - Forbidden if the change affects objects that the principal's teams do not own
     """
     change.expected.require_of_store(present)
     draft = _with_authors(change.derive(present), present, principal)
@@ -52,7 +55,7 @@ def prepare(node: Node, change: Change, principal: Principal, present: Config) -
     changed_keys += draft.deleted
     after = present.changed(changed, draft.deleted, present.revision)
 
-    # Rights come first: the problems of a change that is not the caller's to make would only mislead.
+    # Rights are checked first: if the caller may not make the change, a list of its problems would only mislead.
     refuse_foreign_secrets(principal, draft.as_sent, present)
     authorise_team(principal, present, after, changed_keys)
 
@@ -68,7 +71,7 @@ def prepare(node: Node, change: Change, principal: Principal, present: Config) -
 
 
 def with_serials(prepared: PreparedChange) -> PreparedChange:
-    """Adds the internal objects to a change that make the SOA serials of the changed zones increase."""
+    """Adds internal objects to a change, so that the SOA serials of the changed zones increase."""
     draft = prepared.draft
     serials, outdated_serials = kept_serials(prepared.before, prepared.after)
     internal_documents = [*noted_deletions(prepared.after, draft.deleted), *serials]

@@ -17,7 +17,7 @@ from trunkline.results.documents import ChangeKind, DocumentChange, RecordChange
 from trunkline.snapshot.compile import Compiled
 
 MAX_LISTED_SETS = 1000
-"""The most record sets that are listed, for all zones together."""
+"""The maximum number of record sets that are listed, for all zones together."""
 
 _HARMFUL_FIRST = {ChangeKind.DELETED: 0, ChangeKind.CHANGED: 1, ChangeKind.CREATED: 2}
 """The order in which changed record sets are listed."""
@@ -96,7 +96,7 @@ def record_differences(
 ) -> Iterator[RecordDifference]:
     """The record sets whose data or TTL differ, even if the TTL is the zone's default. Spelling is ignored.
 
-    `contents` names the property of the zones that is compared, such as `dynamic_contents`.
+    `contents` is the name of the `Zone` property to compare, such as `dynamic_contents`.
     """
     old_sets = _sets(old_zone, contents)
     new_sets = _sets(new_zone, contents)

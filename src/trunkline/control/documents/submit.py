@@ -78,7 +78,8 @@ async def _submit(node: Node, change: Change, principal: Principal, entry: Entry
     if change.revision_only:
         return await submission.store()
     earlier = _published_state(node)
-    # The engine forgets the counters of names that it no longer steers. Overrides keep them, and must not wait.
+    # Read the counters before the write, because the engine forgets the counters of names that it no longer steers.
+    # An urgent change skips this: overrides do not remove counters, and must not wait.
     counted = await asyncio.to_thread(node.queries.read) if earlier and not change.is_urgent else None
     result = await submission.store()
     if node.ready and not result.published:
@@ -95,7 +96,7 @@ async def _submit(node: Node, change: Change, principal: Principal, entry: Entry
 
 
 def _published_state(node: Node) -> EngineState | None:
-    """What the engine answers with. None before the first publication, also while a saved snapshot answers."""
+    """What the engine answers with. None before the first publication, even if a saved snapshot answers."""
     try:
         return node.published
     except NotReady:
@@ -115,7 +116,8 @@ class _Submission:
     def __init__(self, node: Node, change: Change, principal: Principal, entry: Entry) -> None:
         self._node = node
         self._entry = entry
-        # The rights of a team depend on the stored versions, so it never overwrites versions that this node lacks.
+        # A team's rights depend on the stored versions. So a team's change must not overwrite a version that this node
+        # has not seen yet.
         self._change = replace(change, overwrites=False) if principal.teams else change
         self._principal = principal
         self.prepared: PreparedChange | None = None
@@ -126,7 +128,7 @@ class _Submission:
         """Whether the node has asked the other nodes for their newest writes since the request arrived."""
 
     async def store(self) -> ApplyResult:
-        """Stores the change. If the store fails, only overrides still take effect."""
+        """Stores the change. If the store fails, the change takes effect only if it consists of overrides."""
         try:
             async with self._deadline_if_urgent(), self._node.writing:
                 return await self._write_with_retries()
@@ -150,8 +152,11 @@ class _Submission:
         return deadline(URGENT_TIMEOUT, lambda: StoreUnreadable(self._node.documents.cause_of_delay()))
 
     async def _write_with_retries(self) -> ApplyResult:
-        """Attempts the change. If that fails or writes nothing, catches up with the other nodes, and attempts it again
-        if they had newer writes. `first_result` is the result of an earlier request with the same idempotency key."""
+        """Attempts the change.
+
+        If the attempt fails or writes nothing, catches up with the other nodes. If those nodes had newer writes, makes
+        another attempt. `first_result` is the result of an earlier request with the same idempotency key.
+        """
         give_up_at = time.monotonic() + RETRY_TIMEOUT
         if self._change.covers_all and (first_result := await self._catch_up_and_find_first_result()):
             return first_result
@@ -287,8 +292,10 @@ async def catch_up(node: Node) -> None:
 
 
 def _edits(change: Change, prepared: PreparedChange) -> list[Edit]:
-    """The edits for the store. Each edit expects the revision of the object that it was derived from, so that no change
-    of another node is lost. The exception is a change that overwrites objects, whatever their revision.
+    """The edits for the store.
+
+    Each edit expects its object to still have the revision from which the edit was derived, so that no change of
+    another node is lost. The exception is a change that overwrites objects, whatever their revision.
 
     Unchanged objects are written too, because the store may have a newer version than this node.
     """
@@ -320,9 +327,10 @@ def _size_of(prepared: PreparedChange) -> int:
 def _is_large(changes: Sequence[DocumentChange]) -> bool:
     """Whether a change is large. If so, the node looks for warnings before the write, otherwise after publishing.
 
-    A small change is published first, so that the search does not delay it. After a large change, the health checks of
-    new servers would make the search several times as slow. During the write, its thread and the store's would take
-    turns so often that both together take longer.
+    A small change is published first, so that the search for warnings does not delay it. For a large change, a search
+    after publishing would be several times as slow, because the health checks of new servers run then. A search during
+    the write would not help either: its thread and the store's thread would take turns so often that the total time
+    increases.
     """
     return len(changes) > MAX_OBJECTS_IN_LOOP
 

@@ -47,8 +47,8 @@ class _Versions(NamedTuple):
 async def undo(node: Node, revision: Revision) -> Change:
     """Reverts the changes of that write. Raises NotFound if it is not in the history.
 
-    Later changes of other fields, and of other records of a zone, stay. The change is refused with DocumentError if
-    later writes changed the same fields or need what the write created, or if nothing is left to undo.
+    The undo keeps later changes to other fields and to other records of a zone. It is refused with DocumentError if
+    later writes changed the same fields, if later writes need what this write created, or if nothing is left to undo.
     """
     await wait_for_unknown_revision(node, revision)
     writes = await node.store.history(before=revision + 1, limit=1)
@@ -127,12 +127,12 @@ def _restore_configured_objects(write: Write, present: Config) -> Restored:
 def _restore(change: StoredChange, written_at: float, present: Config) -> Document | None:
     """The object after the undo, None if it is deleted. Raises DocumentError.
 
-    A restored override gets a new start time, from which nodes measure its duration and the expiry of caches.
+    A restored override gets a new start time. Nodes measure the override's duration and the expiry of caches from then.
     """
     before, after, now = map(without_author, _versions(change, present))
     # Maintenance that has already become a drain is not restored, because it would start again at once.
     has_started = isinstance(before, Maintenance) and before.upcoming.starts <= written_at
-    # A deleted address is restored without its override or silence, if that would have expired meanwhile.
+    # A deleted address is restored without its override or silence if the override or silence has expired meanwhile.
     expires = before.expires if isinstance(before, Override | Silence) else None
     has_expired = expires is not None and expires <= time.time()
     if now == before or has_started or (has_expired and change.key not in present.addresses):
@@ -156,7 +156,7 @@ def _merge(key: Key, versions: _Versions, present: Config) -> Document:
         after = after or DEFAULT_SETTINGS
     if now is None:
         raise DocumentError([Problem(source, "", Reason("deleted_later"))])
-    # A team must not get back the secrets that an object had while it belonged to others.
+    # A team must not get back the secrets that an object had while it belonged to another team.
     is_handed_over = isinstance(after, TeamObject) and isinstance(now, TeamObject) and after.team != now.team
     if before is None or after is None or is_handed_over:
         raise DocumentError([Problem(source, "", changed_later)])

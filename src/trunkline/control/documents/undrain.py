@@ -16,8 +16,8 @@ from trunkline.reasons.reason import Reason
 def undrain(request: Undrain) -> Change:
     """The change for the request. It is refused with NotFound if an address is unknown, or if there is nothing to end.
 
-    Maintenance is cancelled only on request. Otherwise an operator who ends a drain just after it has expired would
-    cancel the next one.
+    Maintenance is cancelled only if the request sets `planned` or `series`. Without this rule, an operator who ends a
+    drain just after it has expired would cancel the next planned drain by accident.
     """
     names = list(dict.fromkeys(request.addresses))
     ends_overrides = not (request.planned or request.series)

@@ -46,8 +46,10 @@ def _warn_of_unknown_asns(config: Config, table: LineTable, changed_keys: Iterab
 def warn_of_unresolved_hosts(
     config: Config, resolutions: Resolutions, changes: Iterable[DocumentChange]
 ) -> Iterator[Problem]:
-    """Warns of the hosts in changed addresses and zones that have no IP addresses. Call it after the publication, when
-    new hosts have been looked up."""
+    """Checks the hosts in changed addresses and zones, and warns of each host that has no IP addresses.
+
+    Call it after the publication, when new hosts have been looked up.
+    """
     for change in changes:
         source = f"{change.kind} {change.key}"
         if change.kind == Address.kind and change.key in config.flattened:

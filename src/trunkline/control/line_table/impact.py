@@ -14,7 +14,7 @@ from trunkline.steering.candidates import AnswerKey, answer_key
 from trunkline.steering.choose import choose_for_each, deciding_lines
 
 Answer = tuple[str, ...]
-"""The addresses in an answer; in `_changes_by_view`, the lines of a client."""
+"""The addresses in an answer. `_changes_by_view` uses the same type for the lines of a client."""
 
 Amount = tuple[int, int]
 """A number of clients: (IPv4 addresses, IPv6 /48 networks)."""
@@ -67,7 +67,10 @@ def _changes_by_view(diff: LineTableDiff, used_lines: frozenset[str]) -> Moves:
 
 
 def _changed_answers(view_changes: Moves, domain: AccessDomain, published: EngineState) -> Moves:
-    """How many clients move between different answers of an access domain. A "view" is the used lines of a client."""
+    """How many clients move between different answers of an access domain.
+
+    A "view" consists of those lines of a client that the access domain uses.
+    """
     views = dict.fromkeys(view for before_and_after in view_changes for view in before_and_after)
     choices = choose_for_each(domain, views, published.compiled.config, published.availability)
     if not choices:

@@ -196,7 +196,7 @@ async def use_table(node: Node, loaded: LoadedTable, since: float | None = None)
 
 
 async def publish_table(node: Node, loaded: LoadedTable, since: float | None = None) -> None:
-    """Publishes the table first, and then records it as the one in use, so that a recorded table always works.
+    """Publishes the table first, and then records it as the table in use, so that a recorded table always works.
 
     Raises the same errors as `use_table`.
     """
@@ -224,7 +224,7 @@ def _require_settled(node: Node) -> None:
 
 
 def _require_in_use(node: Node, number: int | None) -> None:
-    """Raises Conflict unless table `number` is still in use, because the caller decided based on that table.
+    """Raises Conflict unless table `number` is still in use, because the caller's decision assumes that table.
 
     None accepts any table.
     """
