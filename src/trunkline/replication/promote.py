@@ -218,7 +218,7 @@ class OtherNodes:
     async def take_writes(self, promotion: Promotion) -> None:
         """Copies all writes that this node lacks. Call it before `promotion` is written.
 
-        The other nodes are told of the promotion first, so that they stop copying from the former primary. They may
+        The other nodes learn of the promotion first, so that they stop copying from the former primary. They may
         still be able to reach the former primary, although this node cannot.
         """
         if promotion.url:

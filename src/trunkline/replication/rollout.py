@@ -20,8 +20,8 @@ RETRY_DELAY = 1.0
 """Seconds until a node that did not answer correctly checks itself again."""
 
 ANNOUNCE_TIMEOUT = 1.0
-"""Before a first node uses new documents, it tells another node that it has them. It waits at most this many seconds
-for that."""
+"""Before a first node uses new documents, it informs another node that it has them. It waits at most this many
+seconds for that."""
 
 IDLE_INTERVAL = 60.0
 """Seconds between checks while nothing changes."""

@@ -121,7 +121,7 @@ class XdpInterfaces:
         masters = list(_masters(link, links))
         carrier_indexes = {other.index for other in (link, *masters)}
         vlans = [other for other in links.values() if other.parent in carrier_indexes]
-        # If the filter cannot see the tag of a query, the response leaves without it.
+        # If the filter cannot see the VLAN tag of a query, the response would be sent without the tag.
         if vlans and link.kind:  # a virtual interface hides tags, whatever ethtool reports
             return Reason("xdp_tags_hidden")
         if vlans and interfaces.removes_vlan_tags(link.name):
@@ -163,8 +163,8 @@ def destinations(
 ) -> list[XdpDestination]:
     """The destinations for which the kernel would pass queries from this interface to the sockets at `dns`.
 
-    These are all addresses in `local` that the sockets listen on, whichever interface has them. Each can be reached
-    through this interface, and through the bonds, bridges and VLANs in `above` that are up.
+    These are all addresses in `local` that the sockets listen on, even addresses of other interfaces. Each address can
+    be reached through this interface, and through those bonds, bridges and VLANs in `above` that are up.
     """
     reachable_addresses = [
         address
@@ -177,6 +177,7 @@ def destinations(
         for address in reachable_addresses:
             if address == bound or (bound.is_unspecified and address.version == bound.version):
                 endpoints.append((str(address), port))
+    # A VLAN interface has a parent but no `vlan` id if its protocol is not 802.1Q. Such interfaces are left out.
     usable_above = [upper for upper in above if upper.is_up and (upper.vlan or not upper.parent)]
     paths = dict.fromkeys((path.hardware, path.vlan) for path in (link, *usable_above))
     return [XdpDestination(hardware, vlan, address, port) for hardware, vlan in paths for address, port in endpoints]

@@ -16,8 +16,8 @@ from trunkline.steering.sticky import Kind, member_key
 def answer_of(choice: Choice, *, names_apart: bool) -> Answer:
     """The records of a choice.
 
-    Set `names_apart` if the query asks for IP addresses (A or AAAA). Endpoints that are domain names then need another
-    record type than the query's, and are marked to be returned as a CNAME.
+    Set `names_apart` if the query asks for IP addresses (A or AAAA). An endpoint that is a domain name cannot be
+    returned in such a record, so it is marked to be returned as a CNAME.
     """
     if choice.draw in WITHOUT_RECORDS:
         return Answer(choice.draw, (), (), choice.ttl)
@@ -47,7 +47,8 @@ def _group(pool: ChosenPool, names_apart: bool) -> Group:
 
 
 def _flattened_group(pool: ChosenPool) -> Group:
-    """The records of a pool with a flattened name, which is one member however many IP addresses it has."""
+    """The records of a pool that has a flattened host name. Such a name counts as one member of the pool, even if it
+    has several IP addresses."""
     addresses = pool.addresses
     rdatas = [endpoint_to_wire(endpoint) for address in addresses for endpoint in address.answered]
     if pool.draw.is_weighted and len(addresses) > 1:
@@ -67,7 +68,7 @@ def _each_record_once(groups: Iterable[Group]) -> list[Group]:
     """Removes from each group the records that earlier groups always return. Pools may share addresses, but a record
     set has each record once (RFC 2181 section 5).
 
-    A group that selects by weight keeps all its records, because a query gets only the selected member of it.
+    A group that selects by weight keeps all its records, because a query gets only one member of that group.
     """
     seen: set[bytes] = set()
     reduced = []

@@ -8,8 +8,8 @@ from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from trunkline.reasons.reason import Reason
 
 Step = Reason | Set[str] | None
-"""What a lookup of one name finds: the targets of its CNAME records, or the reason why it has no address, or None if it
-may have an address."""
+"""What a lookup of one name finds. A set has the targets of the name's CNAME records. A Reason says why the name has no
+address. None means that the name may have an address."""
 
 MAX_NAMED = 16
 """The most names of a loop that are listed in its reason."""
@@ -30,8 +30,11 @@ class Chains:
         return self._results[name]
 
     def _solve(self, start: str) -> None:
-        """Determines the result of every name that `start` leads to. A name can have several chains that end
-        differently. An end with an address then takes precedence, then an end without an address, then a loop."""
+        """Determines the result of every name that `start` leads to.
+
+        A name can have several chains that end differently. The best end counts: an end with an address is better than
+        an end without an address, and both are better than a loop.
+        """
         reached = [start]
         sources: dict[str, list[str]] = {start: []}
         first_targets: dict[str, str] = {}

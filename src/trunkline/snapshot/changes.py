@@ -43,8 +43,11 @@ class FirstChanges(NamedTuple):
 def answer_changes(
     before: Compilation, after: Compilation, keys: Iterable[str], *, with_ttl: bool = False
 ) -> tuple[AnswerChange, ...]:
-    """The lines of these access domains whose clients get other addresses or other shares of spill-over, sorted by
-    name, default last. `with_ttl` includes lines whose clients get the same addresses with another TTL."""
+    """The changed answers of these access domains: one for each line whose clients get other addresses or other shares
+    of spill-over. With `with_ttl`, a different TTL counts as a change too.
+
+    The changes are sorted by access domain and then by line, with the line `default` last.
+    """
     comparison = Comparison(before, after, with_ttl=with_ttl, with_shares=True)
     changes: list[AnswerChange] = []
     for key in sorted_in_steps(set(keys)):
@@ -175,7 +178,7 @@ class Comparison:
         return [switch for switch in switches if switch.old_addresses != switch.new_addresses]
 
     def _switches(self, key: str) -> list[_Switch]:
-        """A switch for each line whose addresses change. With `with_ttl`, for every line if the TTL changes."""
+        """A switch for each line whose addresses change. With `with_ttl`, every line gets one if the TTL changes."""
         settings = self._before.answer_key(key), self._after.answer_key(key)
         if settings in self._switches_by_settings:
             return self._switches_by_settings[settings]
@@ -217,10 +220,10 @@ class Comparison:
         return [(old_view, new_view) for old_view, new_view in pairs if old_view in old and new_view in new]
 
     def _views_of_classes(self, old_lines: frozenset[str], new_lines: frozenset[str]) -> Iterable[tuple[View, View]]:
-        """The view before and after of each client class of both line tables.
+        """For each client class of both line tables: its view before the change, and its view after the change.
 
-        If only one table has a line, the views of the other table lack that line. In that other table, the clients of
-        the line get the view of their remaining lines.
+        A line may exist in only one of the tables. In the other table, the view of that line's clients consists of
+        their remaining lines.
         """
         if old_lines == new_lines:  # for example, only the line table changed: the views are known
             old_views = self._before.compiler.views(old_lines).distinct
@@ -252,7 +255,7 @@ def _has_repeated_line(changes: Sequence[AnswerChange | _Switch]) -> bool:
 
 
 class ZoneAnswers:
-    """The zones' own records for the names of access domains, which are returned while these are not steered."""
+    """The zones' own records for the names of access domains. They answer while an access domain is not steered."""
 
     def __init__(self, config: Config) -> None:
         self._config = config

@@ -35,7 +35,7 @@ class Competitor:
     )
 
     def claim(self, portions: Portions, demand: Demand, clients: CountedClients) -> Claim:
-        """These clients with the queries of all its access domains."""
+        """The claim of this competitor: the clients in `portions`, with the query rate of each of their views."""
         views = frozenset(portions.choices)
         rates: defaultdict[View, float] = defaultdict(float)
         for lines, line_rates in self._total(demand).items() if views else ():
@@ -45,7 +45,7 @@ class Competitor:
         return Claim(portions, rates)
 
     def _total(self, demand: Demand) -> Mapping[Lines, Sequence[float]]:
-        """The rates of all its access domains together. They are kept, so that a failover need not add them up."""
+        """The summed rates of this competitor's access domains. They are cached, so that a failover is faster."""
         if demand not in self._totals:
             rows_by_lines: defaultdict[Lines, list[Sequence[float]]] = defaultdict(list)
             for key in self.keys:
@@ -58,7 +58,8 @@ class Competitor:
 
 
 class Competition(NamedTuple):
-    """Addresses that can be full, and all enabled access domains that use them. At least one has spill-over."""
+    """Addresses that can be full, and all enabled access domains that use them. At least one of these access domains
+    has spill-over."""
 
     addresses: Sequence[str]
     competitors: Sequence[Competitor]
@@ -69,7 +70,7 @@ class Competition(NamedTuple):
         return max(domain.ttl for domain in domains if wants_spill_over(domain, config))
 
     def longest_check_interval(self, config: Config) -> float:
-        """The most seconds that pass until a server states its utilisation again; 0 if none states it."""
+        """The longest interval of the monitors that read a server's utilisation; 0 if there is no such monitor."""
         monitors = (config.monitors[ref.monitor] for name in self.addresses for ref in config.addresses[name].monitors)
         return max((monitor.interval for monitor in monitors if monitor.utilisation_header), default=0.0)
 
@@ -89,7 +90,7 @@ class Competitions:
 
     all: Sequence[Competition] = ()
     _sources: Sequence[object] = ()
-    """The parts of the configuration that they were found in, kept only to notice when one is replaced."""
+    """The parts of the configuration that the competitions depend on. `of` uses them to notice a change."""
 
     @cached_property
     def size(self) -> int:
@@ -106,7 +107,7 @@ class Competitions:
         return positions
 
     def of(self, config: Config) -> Competitions:
-        """The competitions of this configuration; this object if nothing has changed that they depend on."""
+        """The competitions of this configuration. Returns `self` if none of the parts in `_sources` has changed."""
         sources = (
             *(config.access_domains, config.pools, config.addresses, config.monitors, config.settings),
             *(config.active_members, config.rankings, config.last_good),
@@ -150,8 +151,11 @@ def _addresses_of(domain: AccessDomain, config: Config) -> set[str]:
 
 
 def _take_connected(users: dict[str, list[int]], addresses_of: Sequence[set[str]]) -> tuple[set[str], set[int]]:
-    """Removes an address from `users`, with all addresses that its competitors connect it to. Returns these addresses,
-    and the numbers of their competitors."""
+    """Removes one group of connected addresses from `users`, which has the numbers of each address's competitors.
+
+    Two addresses are connected if a competitor uses both. Returns the removed addresses, and the numbers of their
+    competitors.
+    """
     last_address, unvisited = users.popitem()
     addresses = {last_address}
     numbers = set()

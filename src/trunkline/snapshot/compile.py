@@ -2,8 +2,8 @@
 always gives the same snapshot.
 
 A snapshot has the records of the zones, and all answers of each access domain (a name whose answers depend on health
-and on the client's lines). The line table sorts all IP addresses into classes with the same lines. A view is the lines
-of a class, reduced to the lines that an access domain uses. A plan has the answer for each class.
+and on the client's lines). The line table sorts all IP addresses into classes with the same lines. A view has only
+those lines of a class that an access domain uses. A plan has the answer for each class.
 """
 
 from __future__ import annotations
@@ -77,7 +77,7 @@ class Compiled:
     """The IP addresses that the snapshot has in place of the host names in `choices`."""
     spill: SpillState = field(default_factory=SpillState)
     spill_keys: frozenset[str] = frozenset()
-    """The access domains whose shares the last `recompile` changed, also if it was not asked to compile them."""
+    """The access domains whose shares changed in the last `recompile`, even if they were not among its `keys`."""
 
     @property
     def demand(self) -> Demand:
@@ -123,10 +123,11 @@ class Compiler:
         """Compiles these access domains, and keeps the others.
 
         `keys` must contain every access domain that was changed or removed since `before`, or whose pools or addresses
-        changed. If `before` was compiled for another line table, `keys` must contain all access domains. Changes
-        of resolutions and of ALIAS records are found here, and so are the access domains whose shares change.
+        changed. If `before` was compiled for another line table, `keys` must contain all access domains. This
+        method itself finds changed resolutions, changed ALIAS records, and the access domains whose shares change, so
+        `keys` need not cover them.
 
-        Without a `demand`, that of `before` stays in use.
+        If `demand` is None, `before.demand` stays in use.
         """
         failures: dict[Key, Reason] = {}
         resolutions = availability.resolutions
@@ -147,7 +148,7 @@ class Compiler:
             self._zones = compiled_zones
             zones = {zone.records.origin: zone.records for zone in compiled_zones.values()}
         for (kind, key), reason in before.failures.items():
-            is_recompiled = not same_zones if kind == Zone.kind else key in keys
+            is_recompiled = (not same_zones) if kind == Zone.kind else (key in keys)
             if not is_recompiled:
                 failures[kind, key] = reason
         requests = before.snapshot.server_options.requests if same_zones else request_kinds(config.zones)
@@ -179,8 +180,11 @@ class Compiler:
     def _steer_aliases(
         self, config: Config, availability: Availability, choices: Mapping[str, Choices], removed: Iterable[str]
     ) -> dict[SteeredKey, Steered]:
-        """The snapshot entries of the ALIAS records whose keys are in `removed`, or have no choices in `choices`. For
-        all other keys an access domain answers in place of the ALIAS record."""
+        """The snapshot entries of the ALIAS records that no access domain replaces.
+
+        An access domain with the same key answers in place of an ALIAS record. So a record gets an entry only if its
+        key is in `removed`, or has empty choices in `choices`.
+        """
         if not config.aliases:
             return {}
         without_answer = [*removed, *(key for key in choices if not choices[key])]
@@ -322,9 +326,10 @@ class Compiler:
         chosen: Choices | None,
         locations: LocationLines,
     ) -> Served:
-        """The answers of an enabled access domain, for the `chosen` choices if it already has them.
+        """The answers of an enabled access domain. `chosen` has its choices if spill-over has already made them.
 
-        If it has no enabled address, the zone's own records of that type are returned, or NODATA if there are none.
+        If the access domain has no enabled address, clients get the zone's own records of that type, or NODATA if there
+        are none.
         """
         lines, views = self._deciding_views(config, availability, domain)
         grouping = self._grouping(LineUse.of(domain, config, locations))
@@ -363,8 +368,8 @@ def _joined(keys: Collection[str], further_keys: Collection[str]) -> Collection[
 
 
 def _regrouped_domains(before: Config, after: Config) -> list[str]:
-    """The access domains whose clients may be in other groups, because other locations decide for them, or because
-    spill-over was switched for all."""
+    """The access domains whose clients may be grouped differently after the change. That happens if other locations now
+    decide for the clients, or if spill-over was switched on or off in the settings."""
     if before is after:
         return []
     if before.settings.spill_over != after.settings.spill_over:

@@ -29,7 +29,7 @@ class CountedClients:
         self.view_parts = lru_cache(MAX_CACHED)(self._view_parts)
 
     def _classes(self, lines: Lines, views: frozenset[View]) -> Mapping[str, ClassesByView]:
-        """For each of these lines the client classes that are counted under it, by the view that they have."""
+        """Maps each of these lines to the client classes that are counted under it. The classes are grouped by view."""
         classes: dict[str, ClassesByView] = {DEFAULT: {}}
         counter_of = _counter_finder(lines)
         used = frozenset(line for view in views for line in view)
@@ -41,7 +41,8 @@ class CountedClients:
         return classes
 
     def _view_parts(self, lines: Lines, views: frozenset[View]) -> Sequence[Mapping[View, float]]:
-        """For each of these lines, the part of its queries that comes from each view, by the size of its networks."""
+        """For each of these lines, the part of its queries that comes from each view. A view's part is estimated from
+        the size of the view's networks."""
         classes = self.classes(lines, views)
         parts = []
         for line in lines:

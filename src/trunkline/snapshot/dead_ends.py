@@ -1,6 +1,7 @@
-"""Finds answers that lead nowhere: CNAME records to names of hosted zones that have no address.
+"""Finds answers that lead nowhere: CNAME records whose target is in a hosted zone, but has no IP address.
 
-Such an address stays in answers unless a monitor finds it down. Only the status that operators see is corrected.
+An address with such a target as its endpoint stays in answers unless a monitor finds it down. Only the status that
+operators see is corrected.
 """
 
 from __future__ import annotations
@@ -127,7 +128,7 @@ def causes(dead_ends: DeadEnds, compiled: Compiled) -> Mapping[str, Reason]:
 
 
 def _with_dead_ends(status: Status, reasons: Collection[Reason], count: int) -> Status:
-    """The status of an object with `count` addresses, of which some lead nowhere for these `reasons`."""
+    """The status of an object with `count` addresses. `reasons` has one reason for each address that leads nowhere."""
     health = Health.EXCEPTIONAL if len(reasons) == count else Health.OK_ALERT
     distinct_reasons = list(dict.fromkeys(reasons))
     return replace(status, health=health, reason=several(distinct_reasons))

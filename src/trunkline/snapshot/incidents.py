@@ -38,9 +38,9 @@ MAX_CHANGES = 10
 """The maximum number of changed answers that are listed for an incident."""
 
 MAX_GROUPS = 1000
-"""The most groups of access domains with the same settings that are examined, the largest first. It takes about 0.4 ms
-for each group to determine what its clients would get without the failure. In the remaining groups, all access domains
-that use the address count as affected."""
+"""Access domains with the same settings form a group. At most this many groups are examined, the largest first, because
+it takes about 0.4 ms to determine what a group's clients would get without the failure. In the remaining groups, all
+access domains that use the address count as affected."""
 
 MAX_IN_SENTENCE = 3
 """A sentence names at most this many changes, and for each change at most this many lines and addresses."""
@@ -90,8 +90,8 @@ def find_incidents(compiled: Compiled, availability: Availability, held: Mapping
 
 
 def find_effects(compiled: Compiled, availability: Availability, names: Collection[str]) -> dict[str, Reason]:
-    """The effect of each of these addresses that fails, as in its incident. Only their access domains are examined, so
-    the time does not grow with the failures elsewhere."""
+    """The effect of each failing address in `names`, as its incident would describe it. Only the access domains of
+    these addresses are examined, so the time does not grow with the failures elsewhere."""
     config = compiled.config
     statuses = {name: availability.addresses[name] for name in _in_same_domains(names, config)}
     down = dict(_address_causes(config, statuses, {})).keys()
@@ -141,7 +141,7 @@ def _address_causes(
 
 
 def _fails_for_more_clients(current: Status, published: Status) -> bool:
-    """Whether an address now fails for clients for whom it is available by its `published` status."""
+    """Whether the `current` status of an address is down for some clients for whom the `published` status is up."""
     if current.is_split and published.is_split:
         has_new_down_lines = not set(current.down_lines) <= set(published.down_lines)
         return has_new_down_lines or (published.available and not current.available)
@@ -150,7 +150,7 @@ def _fails_for_more_clients(current: Status, published: Status) -> bool:
 
 
 def _degraded(statuses: Mapping[str, Status]) -> Iterator[tuple[str, _Cause]]:
-    """Addresses that are available for all lines although checks of them fail."""
+    """Addresses that are available for all lines although some of their checks fail."""
     for name, status in statuses.items():
         is_failing = status.health in (Health.OK_ALERT, Health.EXCEPTIONAL) or status.fails_somewhere
         if status.available and is_failing and not status.is_split:
@@ -303,9 +303,9 @@ class _Group:
 
 
 class EffectFinder:
-    """Finds the effects of the addresses in `down`, which are not available or are served although checks fail.
+    """Finds the effects of the addresses in `down`. Each of them is unavailable, or is served although its checks fail.
 
-    `held` are those of them that the brake keeps in the answers of some or all lines.
+    `held` has the addresses in `down` that the brake keeps in the answers of some or all lines.
     """
 
     def __init__(
@@ -322,7 +322,10 @@ class EffectFinder:
     def effects(
         self, names: Collection[str], empty_pools: Collection[str] = ()
     ) -> tuple[dict[str, Effect], dict[str, Effect]]:
-        """The effects of some addresses in `down`, and of these pools without anything to answer with."""
+        """Returns the effects of the addresses `names`, and the effects of the `empty_pools`.
+
+        The addresses must be in `down`. An empty pool has nothing to answer with.
+        """
         config = self._config
         empty = frozenset(empty_pools)
         addresses = {name: Effect(is_used=self._is_used(name)) for name in names}
@@ -344,7 +347,8 @@ class EffectFinder:
         return {ref.address for name in pools for ref in self._config.pools[name].addresses}
 
     def usual_choices(self, keys: Set[str]) -> dict[str, Choices]:
-        """What those of these access domains that use the addresses would answer if the addresses were up."""
+        """What the access domains in `keys` would answer if the addresses in `down` were up. Access domains that use
+        none of these addresses are left out."""
         pools = {pool for name in self._down for pool in self._config.pools_of_address.get(name, ())}
         groups = [group for group in self._groups(pools) if not keys.isdisjoint(group.keys)]
         choices: dict[str, Choices] = {}
@@ -453,7 +457,7 @@ def _with_fastest_active(ranking: Ranking) -> Ranking:
 
 
 def keys_by_choices(compiled: Compiled, pools: Iterable[str]) -> Iterable[list[str]]:
-    """The keys of the enabled access domains that use these pools, in groups that share one object of choices."""
+    """The keys of the enabled access domains that use these pools. Keys with the same `Choices` object are grouped."""
     domains_of_pool = compiled.config.domains_of_pool
     keys = dict.fromkeys(chain.from_iterable(domains_of_pool.get(pool, ()) for pool in sorted(pools)))
     groups: defaultdict[int, list[str]] = defaultdict(list)

@@ -50,8 +50,8 @@ class Answers(NamedTuple):
 
 
 class Loss(NamedTuple):
-    """What clients get after the change. If only some are worse off, `views` has their views before the change, and
-    `lines` their lines."""
+    """What clients get after the change. If only some clients are worse off, `views` has their views before the
+    change, and `lines` has their lines."""
 
     service: Service
     views: frozenset[View] = frozenset()
@@ -70,7 +70,7 @@ class Losses:
 
 
 def find_losses(before: Answers, after: Answers, keys: Iterable[str], zone_names: Collection[str]) -> Losses:
-    """The losses of a change that affects these access domains, and the records of these zones."""
+    """The losses of a change. `keys` are the affected access domains, and `zone_names` are the affected zones."""
     old_names = Resolvable(before.compiled)
     new_names = Resolvable(after.compiled)
     by_key = dict(_steered_losses(before, after, keys, old_names, new_names))
@@ -126,7 +126,11 @@ def _steered_losses(
 
 
 def _loss_between(old: Choices, new: Choices, view_pairs: Iterable[tuple[View, View]]) -> Loss | None:
-    """The worst loss of any clients, if the name resolved without `old`, and does not resolve without `new`."""
+    """The worst loss that any clients suffer; None if no client is worse off.
+
+    If `old` is empty, the name is assumed to have worked before. If `new` is empty, it is assumed to stop resolving.
+    The caller checks both assumptions against the zone's own records.
+    """
     worse_pairs: dict[Service, list[tuple[View, View]]] = {}
     new_services = set()
     for old_view, new_view in view_pairs:
@@ -176,7 +180,8 @@ def _lost_records(zone_name: str, before: Config, after: Config, new_names: Reso
 
 
 def _has_replacement(name: str, type_: str, new_names: Resolvable) -> bool:
-    """Whether a query for the type is still answered. An address replaces a delegation, and any minor type."""
+    """Whether a query for the type is still answered. For types other than A, AAAA, CNAME and MX, it is enough that the
+    name has an address, as when an address replaces a delegation."""
     if new_names.has_answer(name, type_):
         return True
     return type_ not in (*ANSWERS_WITH, "MX") and new_names.has_answer(name, "CNAME")
@@ -194,7 +199,8 @@ def _new_dead_ends(before: Answers, after: Answers, old_names: Resolvable) -> It
 
 
 def _losses_of_cnames(targets: Mapping[str, Loss], config: Config) -> Iterator[tuple[str, Loss]]:
-    """The names whose CNAME records lead to one of these keys, also through other such records. They share its loss."""
+    """The names whose CNAME records lead to a key in `targets`, directly or through a chain. Each name gets the loss of
+    its target."""
     if not targets:
         return
     owners_by_target: dict[str, list[Name]] = {}

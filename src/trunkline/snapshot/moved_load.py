@@ -50,7 +50,10 @@ def moved_load(
     table: LineTable,
     failed: Collection[str],
 ) -> MovedLoad:
-    """Divides the queries of `seconds` twice: by the present answers, and as if the `failed` addresses were up."""
+    """Divides queries among the addresses twice: with the present answers, and as if the `failed` addresses were up.
+
+    `counts` has the queries that were counted within `seconds`.
+    """
     if not (counts and seconds):
         return MovedLoad()
     existing = [name for name in failed if name in availability.addresses]  # some may have been deleted meanwhile

@@ -47,7 +47,7 @@ def names_of(keys: Iterable[str]) -> set[str]:
 
 
 def names_that_depend_on(addresses: Set[str], compiled: Compiled, availability: Availability) -> set[str]:
-    """The names that have working servers, but only among these addresses."""
+    """The names that would have no working server left if these addresses failed."""
     config = compiled.config
 
     @cache
@@ -66,7 +66,7 @@ def names_that_depend_on(addresses: Set[str], compiled: Compiled, availability: 
 
 
 def _without_server(compiled: Compiled, availability: Availability) -> Iterator[Outage]:
-    """The access domains whose clients get a fallback, or servers that are down for their line."""
+    """The access domains whose clients get a fallback, or get servers that are down for their line."""
     config = compiled.config
     failed_pools = [name for name, status in availability.pools.items() if status.lines or not status.available]
     for keys in keys_by_choices(compiled, failed_pools):
@@ -90,7 +90,8 @@ def _without_server(compiled: Compiled, availability: Availability) -> Iterator[
 
 
 def _missed(domain: AccessDomain, config: Config, availability: Availability) -> set[str]:
-    """The addresses that could serve the lines that get the fallback. Standbys among them are in no answer."""
+    """The addresses that could serve the lines that get the fallback. This includes standbys, which cannot be found by
+    looking at the answers."""
     available = {name for name in domain.settings.pool_names if availability.pools[name].anywhere.available}
     pools = [config.pools[name] for name in missed_pools(domain, config, available)]
     return {ref.address for pool in pools if pool.enabled for ref in pool.addresses}
@@ -129,7 +130,7 @@ def _leading_nowhere(dead_ends: DeadEnds) -> Iterator[Outage]:
 
 
 def _merged(outages: Iterable[Outage]) -> list[Outage]:
-    """Joins the outages that share a cause, also through other outages."""
+    """Joins the outages that share a cause. Two outages are also joined if each shares a cause with a third."""
     by_cause: dict[Key, Outage] = {}
     merged: dict[int, Outage] = {}
     for outage in outages:

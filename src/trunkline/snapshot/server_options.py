@@ -1,4 +1,4 @@
-"""Converts settings that apply to all clients for the engine."""
+"""Converts the server-wide settings into the types that the engine needs."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Turns outages, incidents and flapping into rows of the list of problems. What has one cause becomes one row."""
+"""Turns outages, incidents and flapping into rows of the list of problems. Each cause gets one row."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def server_problems(
 ) -> list[ListedProblem]:
     """The problems of servers, pools and access domains. `flapping` has the flapping addresses by name.
 
-    Each incident and each flapping address appears in one row, that of its worst effect.
+    Each incident and each flapping address appears only in the row of its worst effect.
     """
     rows = _Rows(config, flapping, incidents)
     unlisted: dict[Key, Incident] = {(incident.kind, incident.name): incident for incident in incidents}
@@ -98,8 +98,11 @@ class _Rows:
         return kind.problem(name, summary, since=flaps.first, addresses=[name], overridden=is_overridden)
 
     def cause_of(self, incident: Incident) -> Hashable:
-        """A value that is equal for incidents that probably have one cause: addresses that the brake holds, that an
-        operator took out for the same reason, or that are in the same pools and fail in the same way."""
+        """A value that is equal for incidents that probably have one cause.
+
+        It groups the addresses that the brake holds, the addresses that an operator took out for the same reason, and
+        the addresses that are in the same pools and fail in the same way.
+        """
         kind = self._kind_of(incident)
         if incident.state == "held":
             return kind, incident.state
@@ -113,8 +116,8 @@ class _Rows:
         return kind, _state_key(incident), tuple(self._config.pools_of_address.get(incident.name, ()))
 
     def of_incidents(self, incidents: Sequence[Incident]) -> ListedProblem:
-        """The row for incidents with one cause. If they affect different access domains, the row has the largest of
-        their numbers."""
+        """The row for incidents with one cause. The row's number of access domains comes from the incident that
+        affects the most."""
         widest = max(incidents, key=lambda incident: incident.access_domains)
         kind = self._kind_of(widest)
         count = widest.access_domains
@@ -180,7 +183,7 @@ class _Rows:
 
 
 def _failed_by_pool(incidents: Sequence[Incident], config: Config) -> Mapping[str, Sequence[str]]:
-    """For each pool: a few servers whose users have moved, in access domains that have this pool.
+    """For each pool: a few servers that have failed over in the access domains that use the pool.
 
     Only the examples of each incident are examined, so that the time does not grow with the number of access domains.
     """
@@ -230,8 +233,10 @@ def _state(incidents: Sequence[Incident]) -> Reason:
 
 
 def _short_cause(incident: Incident) -> Reason | None:
-    """The cause without its author, its silence and the rules that judged it. None if it differs by line, which makes
-    it long."""
+    """The bare cause of an incident, without the author of an override, a note on a silence, or the judgement rule.
+
+    None if the cause differs by line, because it is then too long.
+    """
     if incident.lines:
         return None
     reason = incident.reason

@@ -1,4 +1,4 @@
-"""The data types of snapshots, which are precomputed answers for the engine, and the difference between two.
+"""The data types of snapshots, and the difference between two snapshots. A snapshot has the engine's answers.
 
 A name is a DNS name in uncompressed wire format, lower case (b"\\x03www\\x07example\\x03com\\x00"). An rdata is
 uncompressed wire bytes without its length. A TTL is in seconds.
@@ -220,7 +220,7 @@ class Snapshot:
         return (*self.steps, (self.identity, steered))[-MAX_STEPS:]
 
     def changed_since(self, before: Snapshot) -> Collection[SteeredKey]:
-        """The steered names that may differ; all if it is not known how `before` led to this one."""
+        """The steered names that may differ from `before`. All names if `steps` does not go back to `before`."""
         names: set[SteeredKey] = set()
         for base, steered in reversed(self.steps):
             names.update(steered)
@@ -232,7 +232,8 @@ class Snapshot:
 @dataclass(frozen=True, slots=True)
 class Change:
     """The difference between two snapshots. `client_classes`, `server_options` and `limits` are None if unchanged.
-    `zones` are published as a whole. `changed_zones` has only the names that differ; their other names stay.
+    `zones` are published as a whole. `changed_zones` has only the names that differ; the other names of these
+    zones stay as they are.
 
     A new line table has other client classes, so all steered names need new plans. `plan_changes` has the new plans of
     the names whose answers stay the same, by name and type.
@@ -254,7 +255,7 @@ NAMES_PER_CHANGE = 4
 
 
 def difference(before: Snapshot, after: Snapshot) -> Change:
-    """The change from `before` to `after`. Identical objects are unchanged."""
+    """The change from `before` to `after`. A part counts as unchanged if both have the same object for it."""
     has_new_table = after.client_classes is not before.client_classes
     if has_new_table:
         touched_keys: Collection[SteeredKey] = before.steered.keys() | after.steered.keys()

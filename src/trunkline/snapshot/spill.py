@@ -20,21 +20,22 @@ from trunkline.steering.spill_choices import Choices, Portions, spill_over
 
 @dataclass(frozen=True)
 class SpillState:
-    """What the shares of a compilation follow from, and where they are in effect."""
+    """The inputs from which a compilation's shares were computed, and the access domains in which clients spill."""
 
     demand: Demand = NO_DEMAND
     competitions: Competitions = field(default_factory=Competitions)
     spilling: frozenset[str] = frozenset()
     """The keys of the access domains that send some clients elsewhere."""
     failures: Mapping[str, Reason] = field(default_factory=dict)
-    """Internal errors, by the key of the first access domain of a competition. It then has no spill-over."""
+    """Internal errors, by the key of a competition's first access domain. Such a competition has no spill-over."""
     clients: CountedClients | None = field(default=None, compare=False)
     """Relates the demand to classes of clients; None without a demand."""
     portions: Mapping[str, Portions] = field(default_factory=dict, compare=False)
     """The clients of each competitor without spill-over, by the key of its first access domain."""
 
     def portions_of(self, domain: AccessDomain, choices: Choices) -> Portions:
-        """The clients of an access domain that has these choices in the same compilation, without spill-over."""
+        """The clients of an access domain, as they are divided without spill-over. `choices` must be the access
+        domain's choices in the compilation that this state belongs to."""
         return self.portions.get(domain.key) or Portions(domain, without_spill(choices))
 
 
@@ -126,7 +127,8 @@ def without_spill(choices: Choices) -> Choices:
 
 
 def _with_other_choices(keys: Sequence[str], former_choices: Mapping[str, Choices], choices: Choices) -> list[str]:
-    """The keys whose former choices differ from `choices`. Most keys share one object, which is compared only once."""
+    """The keys whose former choices differ from `choices`. Most keys share one `Choices` object, so each object is
+    compared only once."""
     former_by_key = {key: former_choices.get(key) for key in keys}
     distinct = {id(former): former for former in former_by_key.values()}
     different = {identity for identity, former in distinct.items() if former != choices}

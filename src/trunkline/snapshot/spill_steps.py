@@ -1,7 +1,7 @@
 """Moves the demand that spill-over uses towards the measured demand, slowly enough for the caches of resolvers.
 
 A resolver keeps an answer for a TTL, so new shares show their effect only after that time. Shares that followed every
-measurement would swing. A failure does not wait for this: it changes the shares at once, with the same demand.
+measurement would swing. A failure is not slowed down: it changes the shares at once, with the same demand.
 """
 
 from __future__ import annotations
@@ -48,7 +48,7 @@ MIN_UTILISATION = 0.2
 
 NEARLY_FULL = 0.9
 """During a spill, a utilisation between this and 1 changes nothing. Some resolvers keep answers for several TTLs, so a
-server that was given its fill may not have all these clients yet."""
+server may not yet get all the clients that were assigned to it."""
 
 MIN_LEARNED_SHARE = 0.01
 """A learned capacity is at least this part of the queries of its competition. So a server that was busy for another
@@ -72,7 +72,7 @@ class _Observation(NamedTuple):
     """A moving average of the measured rates."""
 
     def followed_by(self, latest: _Observation, ttl: int, delay: float) -> _Observation:
-        """The latest observation, with what this one remembers."""
+        """Returns `latest`, with the times and the moving average carried on from this earlier observation."""
         has_changed = _largest_move(self.choices, latest.choices) > 0
         seconds = min(SMOOTHING_TTLS * ttl, MAX_SMOOTHING_SECONDS)
         weight = 1 - exp((self.at - latest.at) / seconds)
@@ -83,12 +83,12 @@ class _Observation(NamedTuple):
         )
 
     def is_settled(self, delay: float) -> bool:
-        """Whether a step is permitted, if shares show their effect after `delay` seconds."""
+        """Whether a step is permitted now. `delay` is the seconds that new shares need to show their effect."""
         return self.at - self.shares_since >= delay or self.at - self.waiting_since >= MAX_WAITS * delay
 
 
 class Pacer:
-    """Decides the next demand. It remembers when shares last changed, so one node keeps one object."""
+    """Decides the next demand. A node keeps a single Pacer, because it remembers when the shares last changed."""
 
     def __init__(self) -> None:
         self._competitions = Competitions()
@@ -109,7 +109,7 @@ class Pacer:
         utilisation: Mapping[str, float],
         now: float,
     ) -> Demand | None:
-        """The demand to publish in place of that in `compiled`; None if it stays.
+        """The demand to publish in place of `compiled.demand`; None if the demand stays the same.
 
         `measured` are the queries of all nodes, `utilisation` is what servers state, and `now` is a monotonic time.
         """
@@ -152,7 +152,7 @@ class _Step:
     agreed: Demand
 
     def towards(self, measured: Demand, utilisation: Mapping[str, float], *, is_settled: bool) -> Demand:
-        """The next demand. With `is_settled`, the figures show the effect of the present shares."""
+        """The next demand. `is_settled` says whether the figures already show the effect of the present shares."""
         if self._spills and not is_settled:
             return self.agreed
         learned = self._learned(measured, utilisation if is_settled else {})
@@ -187,7 +187,8 @@ class _Step:
         return loads_of([competitor.claim(clients, demand, self.spill_over.clients) for competitor, clients in pairs])
 
     def _learned(self, measured: Demand, utilisation: Mapping[str, float]) -> dict[str, float]:
-        """The capacities that follow from the stated utilisation. Without a usable figure, the former one stays."""
+        """The capacities that follow from the stated utilisation. An address without a usable figure keeps the capacity
+        that was learned before."""
         config = self.spill_over.config
         names = [name for name in self.competition.addresses if states_utilisation(config.addresses[name], config)]
         learned = {name: self.agreed.capacities[name] for name in names if name in self.agreed.capacities}
@@ -253,8 +254,11 @@ def _part_for(competition: Competition, demand: Demand) -> Demand:
 
 
 def _under_present_lines(demand: Demand, compiled: Compiled) -> Demand:
-    """The demand without the lines under which access domains were counted before a change. Their queries are divided
-    among the present lines like the queries counted since, which is a far better guess than the size of networks."""
+    """The demand with all queries moved to the lines under which each access domain is counted now.
+
+    Before a change, an access domain may have been counted under other lines. Those older queries are divided among the
+    present lines in the same proportion as the newer queries. That is a far better guess than the size of networks.
+    """
     rates = dict(demand.rates)
     for key, all_lines in demand.lines_by_key.items():
         entry = compiled.snapshot.steered.get(steered_key(key)) if len(all_lines) > 1 else None
@@ -266,15 +270,15 @@ def _under_present_lines(demand: Demand, compiled: Compiled) -> Demand:
 
 
 def _between(start: Demand, end: Demand, length: float) -> Demand:
-    """The demand at this part of the way from `start` to `end`."""
+    """Interpolates between two demands. A `length` of 0 gives `start`, and 1 gives `end`."""
 
     def mixed(first: float, last: float) -> float:
         return first * (1 - length) + last * length
 
     rates = {}
     for key, lines in start.rates.keys() | end.rates.keys():
-        none = (0.0,) * len(lines)
-        mixed_rates = tuple(map(mixed, start.rates.get((key, lines), none), end.rates.get((key, lines), none)))
+        zeros = (0.0,) * len(lines)
+        mixed_rates = tuple(map(mixed, start.rates.get((key, lines), zeros), end.rates.get((key, lines), zeros)))
         if (key, lines) in end.rates or round(max(mixed_rates), RATE_DIGITS):
             rates[key, lines] = mixed_rates
     # Inverse capacities are mixed, because an unknown capacity is infinite.

@@ -19,7 +19,7 @@ Shares = tuple[ClientShare, ...]
 class Spills:
     """The access domains that send clients elsewhere, and the full addresses among their shares, both sorted.
 
-    `lines_by_shares` has the lines whose clients are divided in each way.
+    `lines_by_shares` maps each distinct set of shares to the lines whose clients are divided by these shares.
     """
 
     keys: Sequence[str]

@@ -52,8 +52,11 @@ def divide(counts: Counts, compiled: Compiled, table: LineTable) -> Divided:
 def queries_with_views(
     counts: Counts, compiled: Compiled, table: LineTable, views_by_key: Mapping[str, frozenset[View]]
 ) -> dict[str, float]:
-    """The queries for each of these access domains from the clients with its views, or from all clients if it has no
-    views. A line counts as a whole if any of its clients have such a view."""
+    """For each access domain in `views_by_key`, the number of queries from the clients with the listed views.
+
+    An empty set of views stands for all clients. All queries of a line are counted if any client on the line has a
+    listed view.
+    """
     totals: defaultdict[str, float] = defaultdict(float)
     clients = CountedClients(table)
     for (key, lines), queries in counts.items():

@@ -1,4 +1,4 @@
-"""Converts a zone document into records. Adds a SOA record if it has none, and the DNSSEC records of its keys."""
+"""Converts a zone document into records. Adds a missing SOA record, and the DNSSEC records of the zone's keys."""
 
 from __future__ import annotations
 
@@ -89,7 +89,7 @@ def _soa_with_serial(soa: RecordSet, serial: int) -> RecordSet:
 
 
 def _with_soa(sets: Iterable[RecordSet], soa: RecordSet) -> tuple[RecordSet, ...]:
-    """The record sets of the origin with this SOA record, which replaces the former one or else comes last."""
+    """The record sets of the origin with this SOA record. It replaces an existing SOA record, or is appended."""
     by_type = {record_set.type: record_set for record_set in sets}
     by_type[soa.type] = soa
     return tuple(by_type.values())

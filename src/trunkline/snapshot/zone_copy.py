@@ -2,7 +2,7 @@
 
 For an access domain, the copy has the answer that a client on the line `default` gets when all checks succeed. So the
 copy depends on documents only, and the same serial always means the same records. The IP addresses of flattened hosts
-are the exception, as they are not in the documents. When they change, an offset that is added to the serial grows.
+are the exception, as they are not in the documents. When they change, the serial is raised by an offset.
 """
 
 from __future__ import annotations

@@ -58,7 +58,7 @@ class RecentChanges:
 
 
 def frozen_statuses(config: Config, current: Availability, former: Mapping[str, Status]) -> dict[str, Status]:
-    """Selects the `former` statuses that the brake may hold: those that differ only because of health checks.
+    """The `former` statuses that the brake may hold, because only health checks make them differ from `current`.
 
     Changes by an operator (switch, mode, override) are never held.
     """

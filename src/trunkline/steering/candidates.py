@@ -1,7 +1,7 @@
 """The lists that a policy chooses from: the pools of an access domain, or the addresses of a pool.
 
 The policy `sequence` answers with the first available member, which is called the active member. With
-`sequence_mode: non_preemptive` it is stored, and stays active when an earlier member recovers.
+`sequence_mode: non_preemptive`, the active member is stored, and stays active when an earlier member recovers.
 """
 
 from __future__ import annotations
@@ -46,7 +46,8 @@ def address_members(pool: Pool, config: Config, statuses: Mapping[str, Status]) 
 class CandidateList:
     """The pools of an access domain, or the addresses of a pool, to choose from.
 
-    `lines` are the lines that make a difference: those of the members if the policy uses lines, and those of a ranking.
+    `lines` are the lines that make a difference to the choice. It has the lines of the list's ranking, if there is one.
+    If the policy uses lines, it also has the lines of the members.
     """
 
     def __init__(self, owner: Owner, members: Members, config: Config) -> None:
@@ -78,7 +79,8 @@ class CandidateList:
         return picked
 
     def successive_picks(self, line: str | None, *, parent_lines: bool) -> Sequence[Picked]:
-        """What `pick` chooses, then what it would choose without those members, and so on. All must be available."""
+        """What `pick` chooses, then what it would choose without those members, and so on. Call it only if all members
+        are available."""
         return _successive_picks(self._policy.name, tuple(self._members), self._input(line, parent_lines))
 
     def _input(self, line: str | None, parent_lines: bool) -> PolicyInput:
@@ -91,14 +93,14 @@ class CandidateList:
 def _policy_input(
     line: str | None, parent_lines: bool, active: str | None, order: tuple[str, ...], sticky: bool
 ) -> PolicyInput:
-    """The input of a policy for a line. It is cached, because most lists have the same one."""
+    """The input of a policy for a line. It is cached, because most lists have the same input."""
     wider = ancestors(line) if line and parent_lines else ()
     return PolicyInput(line, active, wider, order, sticky)
 
 
 @lru_cache(4096)
 def _successive_picks(policy: str, members: tuple[Member, ...], context: PolicyInput) -> Sequence[Picked]:
-    """It is cached, because the result does not depend on health, and is needed at every failover."""
+    """See `CandidateList.successive_picks`. Cached, because every failover needs it, and health does not change it."""
     pick = find_policy(policy).pick
     picks = []
     remaining = {member.name: member for member in members}
@@ -120,13 +122,14 @@ def active_member(owner: Owner, config: Config) -> str | None:
 
 
 def ranking_of(owner: Owner, config: Config) -> tuple[LineOrder, ...]:
-    """The stored order of a list for each line; empty if it has none or its policy needs none."""
+    """The stored order of the owner's list for each line. Empty if no order is stored, or if the policy uses none."""
     ranking = config.rankings.get(list_name(owner.kind, owner.key)) if config.rankings else None
     return ranking.orders if ranking and find_policy(owner.policy).by_time else ()
 
 
 def answer_key(domain: AccessDomain, config: Config) -> AnswerKey:
-    """All that the answers of an access domain depend on, except pools and health: equal keys mean equal answers."""
+    """Everything that the answers of an access domain depend on, apart from pools and health. Access domains with equal
+    keys have equal answers."""
     remembered = config.last_good.get(domain.key) if domain.all_down == "last_good" else None
     return (
         domain.settings,

@@ -26,19 +26,19 @@ FALLBACK_RULES = ("F2", "F3", "last_good", "given_records", "servfail", "empty",
 """The rules for when nothing is available. `as_if_up` can also apply to the clients of single lines."""
 
 FALLBACK_TO_OTHER_LINES = frozenset(("parent_line", "F1", "Q2", "Q3"))
-"""The rules that apply when nothing is available on the client's own line, but something is on other lines."""
+"""The rules that apply when nothing is available on the client's own line, but other lines have an available member."""
 
 NOTHING_FOR_LINE = Reason("nothing_for_line")
-"""The first step of a choice among servers that are down for the client, but up for other lines."""
+"""The first step of the explanation if the client gets servers that are down for its line, but up for other lines."""
 
 Down = tuple[tuple[str, Reason], ...]
 """The addresses of an access domain that are not available for some clients, each with the reason."""
 
 ZONE_RECORDS = "zone_records"
-"""The rule for names without an access domain that answers (Q9 in docs/steering.md)."""
+"""The rule used when no access domain answers for the name (Q9 in docs/steering.md)."""
 
 ALIAS_RECORD = "alias_record"
-"""The rule for names that an ALIAS record answers for."""
+"""The rule used when an ALIAS record answers for the name."""
 
 WITHOUT_RECORDS: Mapping[Draw, tuple[str]] = {Draw.FAIL: ("SERVFAIL",), Draw.EMPTY: ("NODATA",)}
 """The draws that give no records, each with the word that is shown to operators in place of the records."""
@@ -90,7 +90,7 @@ class ChosenPool(NamedTuple):
 
     @property
     def reason(self) -> Reason:
-        """Why these addresses."""
+        """Why these addresses were chosen."""
         return steps(*self.steps)
 
 
@@ -124,8 +124,9 @@ class Spill(NamedTuple):
 class Choice:
     """The chosen pools, how a query selects among them, and the steps of the explanation.
 
-    `line` is the client's line that decided among the pools or, if none did, among the addresses. `served` is the line
-    of the chosen pools. It differs from `line` if the pools on `line` are not available.
+    `line` is the client's line that decided among the pools. If no line decided among the pools, it is the line that
+    decided among the addresses. `served` is the line of the chosen pools. It differs from `line` if the pools on `line`
+    are not available.
 
     `rule` is what decided, one of:
 
@@ -174,8 +175,10 @@ class Choice:
 
     @property
     def fallback_line(self) -> str | None:
-        """The line for which a rule in FALLBACK_RULES chose: "any" if such a rule always applies to all lines at once.
-        None for other rules."""
+        """The line that this fallback applies to; None if the rule is not in FALLBACK_RULES.
+
+        Only `as_if_up` can apply to a single line. For a fallback that applies to all lines, the result is "any".
+        """
         if self.rule not in FALLBACK_RULES:
             return None
         return self.line if self.rule == "as_if_up" and self.line else "any"

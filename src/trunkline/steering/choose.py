@@ -1,7 +1,7 @@
 """Chooses the answers of an access domain for each class of clients, with the reasons.
 
 There are two levels: the policy (such as round robin) of the access domain chooses among its pools, and the policy of
-each pool among its addresses.
+each pool chooses among the pool's addresses.
 
 A line is a set of client networks. A client is on several of them, from the most specific (a carrier in one province)
 to the default line (everybody). `CandidateList.best` finds the line that decides in a list of pools or addresses.
@@ -77,7 +77,8 @@ def deciding_lines(domain: AccessDomain, config: Config, availability: Availabil
 
 
 def split_lines(domain: AccessDomain, config: Config, availability: Availability) -> set[str]:
-    """The lines on which an address of this access domain has a separate status, because it is up only for some."""
+    """The lines on which an address of this access domain has a separate status. An address has such statuses while it
+    is up for some lines and down for others."""
     lines: set[str] = set()
     for status in _statuses_by_line(domain, config, _for_type(domain, config, availability)):
         if status.is_split:
@@ -104,8 +105,8 @@ def choose_for_each(
 ) -> Choices:
     """The choices for several classes of clients; `views` has the lines of each. Empty if nothing can answer.
 
-    `earlier` has choices that were made for the same configuration. With health by line, an earlier choice is reused
-    for clients for which the same addresses are still down.
+    `earlier` has choices that were made for the same configuration. With health by line, clients keep their earlier
+    choice if the same addresses are still down for them.
     """
     availability = _for_type(domain, config, availability)
     members = pool_members(domain, config, availability.pools)
@@ -144,7 +145,7 @@ def _statuses(domain: AccessDomain, config: Config, availability: Availability) 
 
 
 def _statuses_by_line(domain: AccessDomain, config: Config, availability: Availability) -> list[Status]:
-    """The statuses that differ by line, of the addresses in the pools of an access domain."""
+    """The statuses of an access domain's addresses, but only the statuses that differ by line."""
     statuses = []
     for ref in domain.pools:
         for member in config.pools[ref.pool].addresses:
@@ -233,7 +234,8 @@ def _choose_available(
             pool = config.pools[member.name]
             addresses = address_members(pool, config, availability.addresses)
             address_lists[pool.name] = CandidateList(pool, addresses, config)
-    lists_with_lines: dict[str | None, list[CandidateList]] = {}  # of the chosen pools, by the best line among pools
+    # For each best line among the pools: the address lists of the chosen pools, but only the lists that use lines.
+    lists_with_lines: dict[str | None, list[CandidateList]] = {}
     choices = Choices()
     by_best_lines: dict[tuple[str | None, ...], Choice] = {}
     for lines in views:
@@ -266,8 +268,8 @@ def _choose_fallback(
 def _replace_other_lines(domain: AccessDomain, choices: Choices, config: Config, availability: Availability) -> Choices:
     """For `all_down: as_if_up`: new choices for the clients that got the pool of another line.
 
-    With health by line, such a client first gets a pool of its own lines that is available for other clients, because
-    the locations on its lines may be what is cut off.
+    With health by line, such a client first gets a pool of its own lines that is available for other clients. The
+    fault may lie with the locations that check from the client's lines, not with the pool.
     """
     views = [view for view, choice in choices.items() if _has_other_line(domain, choice)]
     if not views:
@@ -296,13 +298,16 @@ def _choose_as_if_up(domain: AccessDomain, views: Iterable[Lines], config: Confi
 
 
 def _has_other_line(domain: AccessDomain, choice: Choice) -> bool:
-    """Whether the rule Q2 chose the pool. If it only chose among a pool's addresses, the pool has a served line."""
+    """Whether the clients got the pool of another line, through the rule Q2.
+
+    `choice.rule` is also Q2 if that rule only chose among the addresses of a pool. In that case `choice.served` is set.
+    """
     return choice.rule == "Q2" and choice.served is None and find_policy(domain.policy).by_line
 
 
 def _as_fallback(choices: Choices, rule: str, first_steps: tuple[Reason, ...]) -> Choices:
-    """Choices from an assumed availability, with the rule and the first steps of the fallback. Clients that shared a
-    choice still share one."""
+    """Marks choices that were made with an assumed availability as a fallback: each choice gets this `rule`, and its
+    explanation begins with `first_steps`. Clients that shared a choice object still share one."""
     distinct = {id(choice): choice for choice in choices.values()}
     marked = {key: replace(choice, rule=rule, steps=first_steps + choice.steps) for key, choice in distinct.items()}
     return {view: marked[id(choice)] for view, choice in choices.items()}

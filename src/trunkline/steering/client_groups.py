@@ -1,6 +1,6 @@
-"""Sorts the clients of an access domain into groups whose clients get the same answer, whichever addresses are down.
+"""Sorts the clients of an access domain into groups. A group always gets one answer, whichever addresses are down.
 
-The groups follow from the configuration alone, so they stay the same in a failure. They are needed twice:
+The groups follow from the configuration alone, so they stay the same in a failure. They have two uses:
 
 - A client subnet scope never spans two groups, even while both get the same answer. Some resolvers refresh an answer by
   querying for the whole scope. After a failure, all clients in the scope would then get the answer for the scope's
@@ -36,8 +36,9 @@ class LineUse:
     """Everything that makes the answers of an access domain depend on the client, now or after a change of health.
 
     lists         the lists of pools or addresses whose policy uses lines
-    parent_lines  whether wider lines replace one that has no available member
-    locations     the locations that decide for the clients on their lines; empty if all decide for everybody
+    parent_lines  whether wider lines replace a line that has no available member
+    locations     the locations that decide for the clients on their lines; empty if every location decides for all
+                  clients
     """
 
     lists: tuple[MemberLines, ...] = ()
@@ -74,9 +75,12 @@ class LineUse:
         return candidates, self._deciding_locations(client_lines)
 
     def counted_under(self, client_lines: Sequence[str]) -> str:
-        """The code under which the client's queries are counted: its best line in the lists, combined with its other
-        lines that decide, either in a list or through their locations. The locations of all its lines count, because
-        those of the next line take over when the first have no report."""
+        """The code under which the client's queries are counted.
+
+        The code combines the client's lines that decide: its best line in each list, and each of its lines that has
+        locations. All lines with locations are included, because the locations of the next line take over when the
+        locations of a more specific line have no report.
+        """
         in_lists = {_best_line(members_on, client_lines) for members_on in self._members_on}
         deciding = [line for line in client_lines if line in in_lists]
         deciding += [line for line in client_lines if line in self._locations_on]
@@ -105,7 +109,7 @@ class LineUse:
         return _without_earlier_elements([members_on[line] for line in (best, *wider) if line in members_on])
 
     def _deciding_locations(self, client_lines: Sequence[str]) -> Hashable:
-        """The locations that decide for the client, followed by those that take over if the first have no report."""
+        """The sets of locations that decide for the client. Each set takes over if the earlier sets have no report."""
         return _without_earlier_elements(
             [self._locations_on[line] for line in client_lines if line in self._locations_on]
         )
@@ -140,7 +144,7 @@ def _positions_by_line(members: MemberLines) -> dict[str, frozenset[int]]:
 
 
 def _without_earlier_elements(sets: Sequence[frozenset[Hashable]]) -> tuple[frozenset[Hashable], ...]:
-    """Each set without the elements of earlier ones, which are tried first. Sets that become empty are left out."""
+    """Removes from each set the elements that an earlier set already has. Sets that become empty are left out."""
     seen: frozenset[Hashable] = frozenset()
     remaining = []
     for elements in sets:

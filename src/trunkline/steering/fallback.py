@@ -42,8 +42,8 @@ def fallback_choice(domain: AccessDomain, pools: Members, config: Config) -> Cho
 
 
 def last_good_availability(domain: AccessDomain, config: Config) -> Availability | None:
-    """The availability in which exactly the stored `last_good` addresses are up, unless an operator has taken them out
-    since. None if no addresses are stored, or if they make no pool available now."""
+    """An availability in which only the stored `last_good` addresses are up. An address that an operator has taken out
+    since then stays down. None if no addresses are stored, or if they make no pool available now."""
     stored = config.last_good.get(domain.key)
     if stored is None:
         return None
@@ -56,11 +56,15 @@ def last_good_availability(domain: AccessDomain, config: Config) -> Availability
 
 
 def all_up_availabilities(domain: AccessDomain, config: Config, real: Availability) -> Iterator[Availability]:
-    """The availabilities for `all_down: as_if_up`. A client is answered from the first that has a pool for it.
+    """Yields four assumed availabilities for `all_down: as_if_up`. A client is answered from the first availability
+    that has a pool for the client. Each availability adds an assumption to the previous ones:
 
-    In the first, all health checks succeed. Each further one also ignores one more obstacle: the judgements of the
-    pools, then what operators took out, and then that flattened hosts have no IP addresses. So in the last one, every
-    enabled pool with an enabled address is available.
+    1. All health checks succeed.
+    2. One available address is enough for a pool, whatever its judgement is.
+    3. The addresses that operators took out are up.
+    4. Flattened hosts without IP addresses are up.
+
+    So in the last availability, every enabled pool with an enabled address is available.
     """
     pools = [config.pools[ref.pool] for ref in domain.pools]
     names = {ref.address for pool in pools for ref in pool.addresses}
@@ -95,8 +99,8 @@ def _all_down_records(domain: AccessDomain) -> Choice:
 def _whole_pool(domain: AccessDomain, pools: Members, config: Config) -> Choice:
     """All addresses of one pool in rotation, regardless of their health, because some may still work.
 
-    If the policy uses lines, the first pool on the default line answers (F2 in docs/steering.md). Otherwise, or if
-    there is none, the first pool answers (F3).
+    If the policy uses lines, the first pool on the default line answers (F2 in docs/steering.md). Otherwise, or if no
+    pool is on the default line, the first pool answers (F3).
     """
     default_pools = [pool for pool in pools if DEFAULT in pool.lines]
     if default_pools and find_policy(domain.policy).by_line:

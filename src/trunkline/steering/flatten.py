@@ -57,8 +57,8 @@ def lines_of_ips(hosts: Hosts, availability: Availability) -> frozenset[str]:
 def flatten(choice: Choice, hosts: Hosts, client_lines: Sequence[str], availability: Availability) -> Choice:
     """The choice with the IP addresses for a client on these lines, the most specific first.
 
-    A host without IP addresses is left out. If nothing remains, the answer is NODATA. But if a host has never been
-    resolved, the answer is SERVFAIL, because resolvers would cache NODATA.
+    A host without IP addresses is left out. If nothing remains, the answer is NODATA. If nothing remains and one of the
+    hosts has never been resolved, the answer is SERVFAIL instead, because resolvers would cache NODATA.
     """
     pools = []
     ttls = []
@@ -90,15 +90,19 @@ def answered_ips(
     an ALIAS record.
 
     An address can be chosen although it is down for the client, if nothing else is available. The client then gets the
-    working IP addresses of another line. If there are none, it gets those of its own line, as the checks may be wrong.
+    working IP addresses of another line. If no line has working IP addresses, the client gets the IP addresses of its
+    own line, because the checks may be wrong.
     """
     if status is None:
         return result.ips if result.exists else ()
     down = {ip for ip, ip_status in status.down_ips if not ip_status.on(client_lines).available}
     is_up = status.on(client_lines).available
-    own_ips = result.ips if result.exists else ()
     if is_up:  # if the brake or an operator keeps the address up without records, its last IP addresses stay too
         own_ips = result.ips or result.former_ips
+    elif result.exists:
+        own_ips = result.ips
+    else:
+        own_ips = ()
     if result.exists and not own_ips and is_up:
         return ()  # there is no record of this type for the line
     ips_of_all_lines = [other.ips for _, other in reversed(resolution.results) if other.exists]

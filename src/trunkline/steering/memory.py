@@ -21,12 +21,14 @@ from trunkline.steering.candidates import Owner, address_members, is_non_preempt
 def documents_to_store(
     config: Config, availability: Availability, keys: Iterable[str], *, tidy: bool = True
 ) -> tuple[list[Document], list[Key]]:
-    """The active members and last good addresses to write for the access domains `keys`, and the keys to delete.
+    """Returns the objects to write and the keys of the objects to delete. The objects are the active members and the
+    last good addresses of the access domains in `keys`.
 
     With `tidy`, the result includes the keys of all stored objects that are no longer needed, even if they belong to
     other access domains. Objects only become needless through a change of the configuration.
 
-    A member counts if it is available on any line: a fault on one line must not move the clients on others.
+    A member counts as available if it is available on any line, because a fault on one line must not move the clients
+    on other lines.
     """
     existing = (config.access_domains[key] for key in keys if key in config.access_domains)
     domains = [domain for domain in existing if domain.enabled]

@@ -1,8 +1,8 @@
-"""Orders the members of lists with the policy `fastest` by their measured times, for each line that has locations.
+"""Implements the policy `fastest`: orders the members of a list by response time, for each line that has locations.
 
 Answers depend only on the stored order, not on times, so they are the same on all nodes and after a restart. A member
 overtakes another only for a clear and lasting gain, so a quiet network causes no writes. If the locations of a line do
-not reach a member, it moves to the end of that line's order at once.
+not reach a member, that member moves to the end of the line's order at once.
 """
 
 from __future__ import annotations
@@ -42,15 +42,19 @@ judged by line."""
 
 
 class Gain(NamedTuple):
-    """A finding about a line that changes the line's order only after it has lasted for MIN_GAIN_DURATION. Usually the
-    finding is that one member is faster than another."""
+    """A finding about a line. It changes the line's order only after it has lasted for MIN_GAIN_DURATION.
+
+    There are three findings:
+
+    - `faster` and `slower` are set: one member is faster than the other.
+    - Only `slower` is set: that member has no measured time, while other members have times.
+    - Both are empty: the locations on the line report no times, while other locations do.
+    """
 
     kind: str
     line: str
     faster: str = ""
-    """Empty if the finding is that the slower member has no time at all, while other members have."""
     slower: str = ""
-    """Empty, as is `faster`, if the finding is that this line's locations have no times, while other locations have."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,7 +102,8 @@ class Ranker:
         self._addresses = cache(self._addresses_of)
 
     def documents_to_store(self, owners: Iterable[Owner]) -> tuple[list[Ranking], list[Key]]:
-        """The rankings of these lists that change, and the keys of the rankings of all other lists."""
+        """Returns the changed rankings of the `owners`, and the keys of the obsolete rankings. A stored ranking is
+        obsolete if its owner is not in `owners`."""
         put: list[Ranking] = []
         obsolete = set(self.config.rankings)
         new_orders: dict[object, tuple[LineOrder, ...]] = {}
@@ -161,7 +166,7 @@ class Ranker:
         return not has_order or self._note(Gain(owner.kind, line))
 
     def _next_order(self, members: Sequence[Member], line: str, stored: LineOrder | None) -> LineOrder | None:
-        """The order of a line after this evaluation; None if it has none yet."""
+        """The order of a line after this evaluation; None if the line has no order yet."""
         times = {member.name: self._time(member.kind, member.name, line) for member in members if member.available}
         if not times:
             return stored.model_copy(update={"line": line}) if stored else None
@@ -189,12 +194,13 @@ class Ranker:
         return LineOrder(line=line, members=ranked, active=faster[0] if faster else active)
 
     def _first_order(self, members: Sequence[Member], line: str, times: Mapping[str, float]) -> LineOrder | None:
-        """The first order of a line, which follows directly from the times. It waits until each available member that
-        is checked has a time, or has lacked one for MIN_GAIN_DURATION."""
+        """The first order of a line, which follows directly from the times. Returns None while the time of an
+        available member is still awaited, but waits for at most MIN_GAIN_DURATION."""
         measured = [name for name, time in times.items() if time < inf]
         if not measured:
             return None
         awaited = [member for member in members if member.available and self._is_awaited(member, line)]
+        # A list and not a generator, because `_note` must record every member.
         is_overdue = [self._note(Gain(member.kind, line, slower=member.name)) for member in awaited]
         if not all(is_overdue):
             return None
@@ -266,7 +272,8 @@ class Ranker:
         return median(address_times) if address_times else inf
 
     def _median_for_line(self, times: Mapping[str, float], line: str) -> float:
-        """The median of the times at the locations on the line, or else on a wider one, or else at all locations."""
+        """The median of the times at the locations on the line. If these locations have no times, the locations on a
+        wider line are used, and as a last resort all locations."""
         reporting = frozenset(times)
         reporting_by_line = tuple(
             (code, locations & reporting) for code, locations in self._locations_on.items() if locations & reporting
@@ -275,8 +282,11 @@ class Ranker:
         return median(times[location] for location in deciding)
 
     def _is_awaited(self, member: Member, line: str) -> bool:
-        """Whether a time for this member is still to come: it is checked, but no location has reported a time yet, or
-        none of the locations on this line that check it has."""
+        """Whether a time for this member is still to come.
+
+        That is the case if one of its checked addresses has no time from any location. It is also the case if locations
+        on this line check the address, but none of them has reported a time.
+        """
         on_line = self._locations_on.get(line, frozenset())
         for name in self._addresses(member.kind, member.name, line):
             monitor_refs = self.config.addresses[name].monitors

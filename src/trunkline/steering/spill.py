@@ -1,13 +1,15 @@
 """Divides clients among addresses of limited capacity.
 
-1. Clients are placed in three rounds: those that have no other address, those at their own address, and those that a
-   failure displaced. So a failure does not move clients that it does not concern.
+1. Clients are placed in three rounds: first the clients that can use only one address, then the clients whose own
+   address is up, and then the clients that a failure displaced. So a failure does not move unaffected clients.
 2. In each round, clients go to their first address as far as it has room, and the rest to their next address with room.
-   All fill addresses at the same pace, so no class is preferred, and a small change of demand changes shares little.
+   All classes of clients are placed at the same pace. So no class is preferred, and a small change of demand changes
+   the shares only a little.
 3. If some clients still find no room, others that can go elsewhere make room for them.
-4. If a set of addresses is too small for the clients that have no other, all addresses in it are overloaded equally.
+4. If a set of addresses is too small for the clients that can use only these addresses, all addresses in the set are
+   overloaded equally.
 
-Step 2 is the "probabilistic serial" rule, and step 3 completes them to a maximum flow.
+Step 2 is the "probabilistic serial" rule, and step 3 extends its result to a maximum flow.
 """
 
 from __future__ import annotations
@@ -105,7 +107,7 @@ class _Placement:
         return self._make_room(moves_own_clients=True)
 
     def division(self) -> Division:
-        """The result. Clients that still wait have no queries worth counting, and get their best address."""
+        """The result. Clients that are still unplaced have a negligible query rate, and get their best address."""
         for clients, waiting in self._waiting.items():
             if waiting > TOLERANCE:
                 best = next(address for address in clients.addresses if address in self._room)
@@ -165,8 +167,11 @@ class _Placement:
         self._room[target] -= rate
 
     def _make_room(self, *, moves_own_clients: bool) -> Collection[str]:
-        """Moves clients along chains that end at an address with room. Returns the addresses that chains can still
-        reach from waiting clients; they are all full."""
+        """Makes room for waiting clients with chains of moves. In a chain, each move frees the room for the previous
+        move, and the last move goes to an address with room.
+
+        Returns the addresses that the remaining waiting clients can reach through a chain. All of these are full.
+        """
         waiting = [*self._rates]
         while True:
             waiting = [clients for clients in waiting if self._waiting_rate(clients) > self._negligible]
@@ -199,7 +204,7 @@ class _Placement:
 
     @cached_property
     def _users(self) -> Mapping[str, list[Clients]]:
-        """For each address, the clients that may get it or another one."""
+        """For each address, the clients that may get it. Clients without any other address are left out."""
         users: defaultdict[str, list[Clients]] = defaultdict(list)
         for clients in self._rates:
             for address in clients.addresses if clients.later else ():
@@ -207,7 +212,8 @@ class _Placement:
         return users
 
     def _leaving(self, source: str, moves_own_clients: bool) -> Iterable[Clients]:
-        """The clients that may leave an address, its own clients last."""
+        """The clients that may leave the address `source`. The address's own clients come last, and are included only
+        with `moves_own_clients`."""
         present = [clients for clients in self._users[source] if self._movable_rate(clients, source) > self._negligible]
         residents = [clients for clients in present if clients.is_own and clients.first == source]
         guests = [clients for clients in present if not (clients.is_own and clients.first == source)]

@@ -41,7 +41,8 @@ class Portions:
     """Splits the clients of an access domain by the address that `choices` gives them, and lists their other addresses.
 
     With many names that takes most of the time of a failover, so the results are kept. An object is therefore valid
-    only until the access domain is compiled again, which any change of its pools, addresses or their health causes.
+    only until the access domain is compiled again. That happens at any change of its pools, its addresses or their
+    health.
     """
 
     def __init__(self, domain: AccessDomain, choices: Choices) -> None:
@@ -59,14 +60,14 @@ class Portions:
         return frozenset(share.address for view_shares in self.shares.values() for share in view_shares)
 
     def prepare(self, config: Config, availability: Availability) -> None:
-        """Does the work now that the failure of another name's server could cause."""
+        """Computes the portions in advance, so that they are ready if the server of another name fails."""
         self.by_view(self._addresses, config, availability)
 
     def by_view(
         self, may_leave: Set[str], config: Config, availability: Availability
     ) -> Mapping[View, Sequence[_Portion]]:
-        """The portions of each class of clients. Clients without spill-over or without a working server cannot move,
-        and those at their own address only if it is in `may_leave`."""
+        """The portions of each class of clients. Clients without spill-over or without a working server cannot move.
+        Clients at their own address can move only if that address is in `may_leave`."""
         leaving = self._addresses.intersection(may_leave)
         if leaving not in self._by_leaving:
             self._by_leaving[leaving] = self._split(leaving, config, availability)
@@ -119,8 +120,8 @@ def spill_over(
     overloaded = {address for address, capacity in capacities.items() if loads.get(address, 0.0) > capacity}
     if not overloaded:
         return [claim.portions.choices for claim in claims]
-    # Clients that fit on their own address move only to make room for clients that find none. That is rare, and
-    # listing their other addresses would take most of the time of a failover. So the first attempt leaves them there.
+    # Clients that fit on their own address move only to make room for clients that find no room. That is rare, and
+    # listing their other addresses would take most of the time of a failover. So the first attempt does not move them.
     for may_leave in (overloaded, set(capacities)):
         portions_by_claim = [claim.portions.by_view(may_leave, config, availability) for claim in claims]
         division = divide_clients(_rates_of_clients(claims, portions_by_claim), capacities)
@@ -139,7 +140,8 @@ def _all_found_room(division: Division) -> bool:
 
 
 def _held(portion: _Portion, leaving: Set[str]) -> _Portion:
-    """The portion, which cannot move if it is at its own address and that is not in `leaving`."""
+    """If the portion is at its own address, and that address is not in `leaving`, returns a portion that cannot move.
+    Otherwise returns the portion unchanged."""
     stays = portion.clients.is_own and portion.share.address not in leaving
     return _fixed(portion.share) if stays else portion
 
@@ -174,7 +176,7 @@ def _spilled(usual: Choice, portions: Sequence[_Portion], division: Division, co
         return usual
     parts: defaultdict[tuple[str, str], float] = defaultdict(float)
     for share, _, _ in portions:
-        parts[share.pool, share.address] = 0.0  # listed first, also if no client is left there
+        parts[share.pool, share.address] = 0.0  # the usual addresses come first, even if all their clients leave
     for share, clients, pool_of in portions:
         for address, part in division.parts[clients].items():
             parts[pool_of[address], address] += share.part * part

@@ -1,6 +1,7 @@
 """The order in which the clients of an access domain get its addresses when earlier ones are full.
 
-It is the order in which they would get them if the earlier ones failed, so every policy has one.
+A full address is treated like a failed address: its clients go where they would go after a failure. So this order is
+defined for every policy.
 """
 
 from __future__ import annotations
@@ -31,14 +32,15 @@ Tiers = list[list[Target]]
 
 
 class SpillOrder:
-    """The orders for the clients of one access domain. `lines` are those of a client, the most specific first."""
+    """The orders for the clients of one access domain. In all methods, `lines` are the lines of a client, the most
+    specific first."""
 
     def __init__(self, domain: AccessDomain, config: Config) -> None:
         self._domain = domain
         self._config = config
 
     def is_own(self, lines: Sequence[str], pool: str, address: str) -> bool:
-        """Whether the client gets this address while all are up."""
+        """Whether the client gets this address while all addresses are up."""
         first_pools = self._first_pick(self._pools, lines).members
         if all(member.name != pool for member in first_pools):
             return False
@@ -46,8 +48,8 @@ class SpillOrder:
         return any(member.name == address for member in first_addresses)
 
     def after(self, lines: Sequence[str], pool: str, address: str, seen: Availability) -> Tiers:
-        """The other addresses for a client that gets this one: those in the same pool, and then those in other pools.
-        Each appears once, and only if it is available in `seen`."""
+        """Where a client goes after `address`: first to the other addresses of the same pool, then to other pools. Each
+        address appears once, and only if it is available in `seen`."""
         tiers = self._in_pool(pool, 1.0, lines, seen)
         for picked in self._pool_picks(lines):
             members = [member for member in picked.members if member.name != pool and seen.pools[member.name].available]

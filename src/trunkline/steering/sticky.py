@@ -1,7 +1,8 @@
 """Sticky answers: which member of a list a client network gets, by weighted rendezvous hashing.
 
 The engine makes this draw for each query; `engine/src/snapshot/sticky.rs` explains it. This module gives the members
-their keys, and repeats the draw for explanations. Both use only integers, and must agree in every bit.
+their keys, and repeats the draw for explanations. Python and Rust both use only integers, and their results
+must agree in every bit.
 """
 
 from __future__ import annotations

@@ -194,7 +194,8 @@ class Store(Protocol):
         """All documents at that revision; 0 is the empty store.
 
         Raises NotFound for a future revision, or if the history does not go back that far. If the last change of a
-        document was pruned from the history, the document is returned with the newest revision that was pruned.
+        document was pruned from the history, its revision is unknown. The document's `revision` is then set to the
+        newest pruned revision.
         """
         ...
 
@@ -210,7 +211,7 @@ class Store(Protocol):
         ...
 
     async def first_revision(self) -> Revision:
-        """The oldest revision in the history, which also has all later ones. It is 1 until something is pruned."""
+        """The oldest revision in the history; 1 until something is pruned. The history has no gaps after it."""
         ...
 
     async def write(
@@ -271,7 +272,7 @@ class Store(Protocol):
         changes: int | None = None,
         contains: str | None = None,
     ) -> tuple[Write, ...]:
-        """The last `limit` writes, newest first. If `before` is given, only writes with a lower revision count.
+        """The last `limit` writes, newest first. With `before`, only writes below that revision are returned.
 
         `since` and `until` are inclusive times; `by` is the author. `kind`, `key` and `contains` select documents: only
         writes that changed such a document are returned, and their changes of other documents are omitted. `contains`
@@ -303,7 +304,7 @@ class Store(Protocol):
         limit: int = 100,
         before: int | None = None,
     ) -> tuple[LogEntry, ...]:
-        """The last `limit` entries of a log, newest first. If `before` is given, only lower entry numbers count.
+        """The last `limit` entries of a log, newest first. With `before`, only entries below that number are returned.
 
         `since` and `until` are inclusive times. `contains` matches any part of the key or of a string in the body,
         ignoring case.

@@ -31,8 +31,10 @@ UNSTORED_LIMITS = {
     "references_per_monitor": 50,
     "references_per_address": 10,
 }
-"""What a limit is if stored settings lack it. Earlier releases had these defaults, and left them out even if an
-operator had chosen them. Other values are always stored, so nodes of all releases read the same limits."""
+"""The value of each limit that is missing from the stored settings.
+
+These were the defaults of earlier releases, which did not store a default value even if an operator had chosen it. This
+release always stores these limits, so nodes of all releases read the same values."""
 
 
 def edit_of(document: Document, expected: int | None = None) -> Edit:
@@ -59,7 +61,7 @@ def body_of(document: Document) -> Body:
 
 
 def stored_body_of(document: Document) -> Body:
-    """A document as the JSON object from which `document_of` makes it again."""
+    """A document as the JSON object to store. `document_of` is the inverse."""
     body = document.without_defaults()
     if type(document) is Settings:
         body["limits"] = body.get("limits", {}) | {name: getattr(document.limits, name) for name in UNSTORED_LIMITS}
@@ -92,7 +94,7 @@ def config_after(
     """The config after one more write. The documents in `known` are reused instead of being parsed again.
 
     `candidate` is the config that the write was meant to produce. If it matches the write, it is returned with the new
-    revision, which saves building an equal config.
+    revision, so that no equal config has to be built.
     """
     changes = [change for change in written.changes if change.kind in KINDS]
     keys = [(change.kind, change.key) for change in changes]

@@ -77,7 +77,7 @@ def require_store_revision(expected: Revision | None, current_revision: Revision
 def require_known_revision(revision: Revision, first: Revision, last: Revision) -> None:
     """Raises NotFound unless the documents at that revision can be rebuilt from the history.
 
-    That needs all writes after the revision. The history has the writes from revision `first` to `last`.
+    Rebuilding needs all writes after the revision. The history has the writes from revision `first` to `last`.
     """
     if revision > last:
         raise NotFound(Reason("revision_not_yet", revision=revision, last=last))

@@ -1,4 +1,4 @@
-"""JSON objects that are kept as text. Most are never read, so this takes less memory and time than dictionaries."""
+"""JSON objects that are kept as text. Most are never parsed, which saves the memory and time of dictionaries."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ class JsonObject(Mapping[str, Any]):
         self._source = source
         self._fields: dict[str, Any] | None = None
         is_in_braces = type(text) is str and text[:1] == "{" and text[-1:] == "}"
-        if not is_in_braces:
+        if not is_in_braces:  # parse the suspect text now, so that the error is raised at once
             self._fields = decode(text, describe(source))
 
     @property

@@ -1,12 +1,13 @@
 """Converts a state folder of an older format. No other module knows these formats.
 
-Format 1 has only documents and their history. Format 2 adds logs and idempotency keys. It has no tables or columns for
-the following data, and uses these workarounds:
+Format 1 has only documents and their history. Format 2 adds logs and idempotency keys. Format 2 lacks the tables and
+columns for some data, and uses these workarounds instead:
 
 - The text of a large document is padded with line feeds.
 - The difference of a large document is in the column `changes.before`, wrapped as the TSIG secret of a zone.
 - A group of entries of the log "switch" is stored as one entry of the log "switch group". The `key` of that entry is
-  the number of an entry of the log "switch contents", which holds the group's members and has a negative number.
+  the number of a second entry, in the log "switch contents". The second entry holds the group's members, and its number
+  is negative.
 - The files of charts list some kinds of series under the name "later".
 
 The store is converted in one transaction, so a kill or a full disk leaves it in its old format.

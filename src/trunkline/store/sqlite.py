@@ -60,7 +60,7 @@ class SqliteStore:
         self._replacements = 0
         """The number of times that `replace` has replaced all documents."""
         self._writes_in_use = WeakValueDictionary[Revision, KnownWrites]()
-        """By revision, the writes that follow it. All watches share these lists, which are freed once none is used."""
+        """For a revision, the writes that follow it. The watches share each list. It is freed when no watch uses it."""
         self._newest_write: KnownWrites | None = None
         """Keeps the last write in memory until the watches have fetched it."""
         self._requested_writes = 0
@@ -121,7 +121,7 @@ class SqliteStore:
         return await self._request_write(edits, WriteInfo(at, by, why), expected, idempotency_key, copied_keys=())
 
     async def copy_write(self, write: Write, used_keys: Sequence[UsedToken]) -> None:
-        """For a replica: repeats the next write of the source store, and adds idempotency keys that were used there."""
+        """For a replica: repeats the next write of the source store, and adds the source's used idempotency keys."""
         edits = [Edit(change.kind, change.key, change.after) for change in write.changes]
         info = WriteInfo(write.at, write.by, write.why)
         await self._request_write(edits, info, expected=write.revision - 1, key=None, copied_keys=used_keys)
@@ -179,7 +179,7 @@ class SqliteStore:
         return write
 
     def show(self, writes: KnownWrites) -> None:
-        """Passes a write to the watches without storing it, for when the disk is full.
+        """Passes a write to the watches without storing it. This is used when the disk is full.
 
         The watches can fetch the write only as long as the caller keeps a reference to the list.
         """

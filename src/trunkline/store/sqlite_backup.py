@@ -1,4 +1,4 @@
-"""Copies a store file of any format, also while a node uses it."""
+"""Copies a store file of any format. A node may be using the file meanwhile."""
 
 from __future__ import annotations
 
@@ -18,8 +18,8 @@ from trunkline.store.sqlite_history import last_revision
 def back_up(store: Path, target: Path, *, replace: bool = False) -> Revision:
     """Copies the store, including its last write, to the file `target`. Returns the revision of the copy.
 
-    Only its owner can read the new file. A failure never leaves an incomplete `target`. Raises StoreUnreadable, or
-    Conflict if `target` exists and `replace` is False.
+    The new file is readable only by its owner. A failure never leaves an incomplete `target`. Raises StoreUnreadable,
+    or Conflict if `target` exists and `replace` is False.
     """
     if not store.exists():
         raise StoreUnreadable(Reason("store_missing", path=str(store)))

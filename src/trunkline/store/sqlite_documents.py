@@ -117,7 +117,8 @@ class Documents:
         return texts
 
     def _write_large(self, key: Key, text: str) -> tuple[StoredParts, TextDiff | None]:
-        """Writes the changed parts of a large document. Returns all its parts, and the difference unless it is long."""
+        """Writes the changed parts of a large document. Returns all parts of the document, and the difference from
+        its old text. The difference is None if much has changed."""
         old = self._take_parts(key)
         ranges = list(changed_ranges(old.texts, text))
         parts = write_parts(self._connection, parts_after(old.texts, ranges), old)

@@ -27,9 +27,10 @@ LOCK_TIMEOUT = 1.0
 def open_file(path: Path, *, create: bool = True, read_only: bool = False) -> tuple[sqlite3.Connection, TextIOWrapper]:
     """Returns a connection to the store at `path`, and an open lock file. Closing that file releases the lock.
 
-    A missing file is created. Pass `create=False` if the store must already exist: a new, empty store would hide that
-    the old store was lost. A file of an older format is converted. With `read_only` the file keeps its format, and
-    writes fail.
+    By default, a missing file is created. Pass `create=False` if the store must already exist: a new, empty store would
+    hide that the old store was lost.
+
+    With `read_only`, writes fail and the file keeps its format. Otherwise a file of an older format is converted.
 
     The lock file is `path` with ".lock" added; it stays when the store is closed. Raises StoreUnreadable with the
     file's name, the cause and a remedy.
@@ -62,7 +63,7 @@ class FileIdentity:
             raise _removed_error(self._path)
 
     def check_after_write(self) -> None:
-        """Raises StoreUnreadable if the store file is gone, or the WAL file, which holds the write just made."""
+        """Raises StoreUnreadable if the store file or its WAL file is gone. The WAL file holds the latest write."""
         self.check()
         if _file_id(self._wal) is None:
             raise _removed_error(self._path)

@@ -1,9 +1,9 @@
 """Stores log entries that have the same time as one group, so that a change of many names takes little space.
 
 A row of `entry_groups` has the time of a group and the number of its first entry; the other entries are numbered
-consecutively. The entries themselves are in a row of `group_contents`, which groups with equal entries share. The
-column `members` of that row has the entries as compressed JSON. The columns `kinds` and `words` are for searches: they
-list each kind and each string of the entries once.
+consecutively. The entries themselves are in a row of `group_contents`. Groups with equal entries share that row. Its
+column `members` has the entries as compressed JSON. The columns `kinds` and `words` are for searches: they list each
+kind and each string of the entries once.
 """
 
 from __future__ import annotations
@@ -29,8 +29,8 @@ MAX_MEMBERS = 1000
 """The most entries in a group. It is limited because reading one entry means reading its whole group."""
 
 MAX_SORTED_GROUPS = 5000
-"""A search looks up the matching groups in an index and sorts them, if there are at most this many. If there are more,
-it is faster to scan all groups from the newest backwards."""
+"""If at most this many groups match, a search looks them up in an index and sorts them. If more groups match, it is
+faster to scan all groups from the newest backwards."""
 
 MAX_CACHED_CONTENTS = 1000
 """The number of rows of `group_contents` for which a search keeps the matching entries in memory."""
@@ -75,9 +75,9 @@ def read_log(connection: sqlite3.Connection, query: LogQuery) -> Iterator[LogEnt
 
 
 def latest_entries(connection: sqlite3.Connection, log: str, until: float) -> Iterator[LogEntry]:
-    """The entries up to that time that may be the last of their subject.
+    """The candidates for the last entry of each subject, up to the time `until`.
 
-    If several groups have equal contents, only the entries of the newest are returned.
+    If several groups have equal contents, only the entries of the newest group are returned.
     """
     query = "SELECT max(number), at, contents FROM entry_groups WHERE log = ? AND at <= ? GROUP BY contents"
     for first_number, at, contents_id in connection.execute(query, (log, until)).fetchall():

@@ -136,7 +136,8 @@ class History:
     def append(
         self, revision: Revision, info: WriteInfo, changes: Sequence[TextChange], diffs: Mapping[Key, TextDiff]
     ) -> Write:
-        """Adds a write and returns it. If `diffs` has a document, its diff is stored instead of its two texts."""
+        """Adds a write and returns it. For a document in `diffs`, the diff is stored instead of the old and the new
+        text."""
         insert(self._connection, "writes", [(revision, *info)])
         rows = (
             _change_row(revision, index, change, diffs.get(change.document)) for index, change in enumerate(changes)
@@ -146,7 +147,7 @@ class History:
         return Write(revision, *info, tuple(stored))
 
     def prepend(self, writes: Sequence[Write]) -> None:
-        """Adds older writes, ordered newest first. Does nothing unless they directly precede the history."""
+        """Adds older writes, ordered newest first. They are ignored if they do not directly precede the history."""
         if writes and writes[0].revision == self.first_revision() - 1:
             self._insert_copies(writes)
 

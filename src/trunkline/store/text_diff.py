@@ -85,7 +85,7 @@ def diff_of_ranges(parts: Sequence[str], ranges: Iterable[ChangedRange], new_tex
 
 def apply_diff(text: str, replacements: Iterable[Replacement]) -> str:
     """The text after the replacements. Raises EntryUnreadable if a text to be replaced is not at its offset."""
-    # There may be thousands of replacements. With the text in parts, each copies only one part and not the whole text.
+    # There may be thousands of replacements. The text is cut into parts, so that a replacement copies only one part.
     parts = cut(text)
     for offset, before, after in replacements:
         # Find the part in which the replacement begins, and make the offset relative to that part.

@@ -1,6 +1,6 @@
 """Converts between zones and their JSON. A zone may have 200,000 record sets, for which Pydantic would be too slow.
 
-The text of a large zone is cached in chunks. After a change of some records, only their chunks are written or parsed.
+The text of a large zone is cached in chunks. After a change of some records, only their chunks are encoded or parsed.
 """
 
 from __future__ import annotations
@@ -20,11 +20,12 @@ CHUNK_SIZE: Final = 2000
 """The number of record sets that a new chunk should have. A chunk may have up to twice as many."""
 
 MAX_CACHED_FIELDS: Final = 4
-"""The most lists of record sets whose chunks are cached, in all zones together. One list may take many megabytes."""
+"""A zone has its record sets in the RECORD_FIELDS. The chunks of at most this many such fields are cached, in all
+zones together. One field may take many megabytes."""
 
 _PLACEHOLDER: Final = "NaN"
-"""Stands for an unchanged chunk in the text that is given to `json.loads`, which calls `parse_constant` for it. No
-stored text contains this constant."""
+"""Replaces each unchanged chunk in the text that is given to `json.loads`. For this JSON constant, `json.loads` calls
+`parse_constant`, which puts the chunk back. No stored text contains the constant."""
 
 _quoted = json.encoder.encode_basestring
 """Puts a text in quotes, as JSONEncoder does without `ensure_ascii`."""
