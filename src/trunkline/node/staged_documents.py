@@ -66,7 +66,7 @@ class FirstNodes(Protocol):
         ...
 
     async def announce(self, revision: int) -> None:
-        """Tells the other nodes that this first node is about to use a revision.
+        """Informs the other nodes that this first node is about to use a revision.
 
         If this node fails afterwards, the other nodes must know that it had the revision.
         """

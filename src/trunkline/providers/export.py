@@ -23,7 +23,7 @@ _SEPARATOR = re.compile(r"[ \r\n\t,]*")
 
 @dataclass(frozen=True)
 class ExportFile:
-    """A file of an export. `name` is used in messages. In some formats it also tells which zone the file is for."""
+    """A file of an export. `name` is used in messages. In some formats it also contains the name of the zone."""
 
     name: str
     data: bytes

@@ -172,7 +172,8 @@ class HistoryEntry:
     """One write: who, when (seconds since the epoch), why, and each object before and after.
 
     `left_out` is the number of changes that are not listed, because the request limited their number. If a request
-    has such a limit and does not filter by object, `groups` sums up the first 5,000 changes.
+    has such a limit and does not filter by object, `groups` sums up the first 5,000 changes. It is empty for a write
+    with fewer than four changes.
     """
 
     revision: int

@@ -47,7 +47,7 @@ def names_of(keys: Iterable[str]) -> set[str]:
 
 
 def names_that_depend_on(addresses: Set[str], compiled: Compiled, availability: Availability) -> set[str]:
-    """The names that would have no working server left if these addresses failed."""
+    """The names that have a working server now, and would have none if these addresses failed."""
     config = compiled.config
 
     @cache

@@ -10,7 +10,7 @@ from trunkline.documents.token import Token
 from trunkline.node.loops.loop import DerivedChange, Now, Outcome, StoreLoop, Trigger
 
 GRACE_PERIOD = 86_400.0
-"""Seconds for which an expired token is kept, so that its user is told that it has expired, not that it was revoked."""
+"""Seconds for which an expired token is kept, so that its user learns that it expired, and was not revoked."""
 
 
 class ExpiredSignIns(StoreLoop):
