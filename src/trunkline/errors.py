@@ -26,7 +26,8 @@ TrunklineError
 ├── OtherServerFailed    the name server with which a zone is compared answers no query
 └── NotReady             the node does not answer queries yet; the message says what it waits for
 
-`api/errors.py` translates these errors to HTTP status codes, and `cli/errors.py` translates them to exit codes.
+Each interface translates these errors in one module: `api/errors.py` to HTTP status codes, and `cli/errors.py` to exit
+codes.
 """
 
 from __future__ import annotations

@@ -36,7 +36,8 @@ MAX_SHOWN = 3
 """How many changes of an entry are visible at first. The others are in a section that the user can expand."""
 
 MAX_FLAPS_SHOWN = 30
-"""How many events the entry of a flapping address lists. These are the newest events, and the two oldest."""
+"""How many events the entry of a flapping address lists. These are the newest events, and the two events with which the
+flapping began."""
 
 UNDOABLE = SECTION_OF.keys()
 """The kinds of documents whose changes can be undone."""

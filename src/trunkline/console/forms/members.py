@@ -210,7 +210,7 @@ class MemberTable:
 
         A member that is named after a large carrier gets that carrier's line, and a member named Global gets the line
         `default`. Any other member gets `default` if no reference has that line yet, so that all clients get an answer.
-        A note tells the user which line was chosen.
+        A note shows the user which line was chosen.
         """
         if self._kind == "monitor":
             return {}

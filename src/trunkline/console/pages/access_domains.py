@@ -174,7 +174,8 @@ class _DomainTable:
         count = self._selection().count
         self._select_all.set_text(t("Select all {count}", count=f"{self._count:,}"))
         self._select_all.set_value(None if self._marked else self._is_all)  # None shows the checkbox as partly selected
-        # Selecting all would include the access domains of other teams, unless the list is limited to the user's team.
+        # Selecting all would include access domains that the user's team does not own, unless the list is limited to
+        # that team.
         self._select_all.set_enabled(self._ctx.acts_for(self._shown_filters.get("team")))
         if not self._may_write:
             self._status.set_text(t("Access domains: {count}", count=f"{self._count:,}"))

@@ -20,9 +20,8 @@ class UndoToast:
         self._is_undoing = False
         self._region = ui.element("div").props("aria-live=polite")
         ctx.on_written.append(self._follow)
-        if revision := browser_storage().pop(
-            LAST_WRITE, None
-        ):  # the previous page made a write, and then opened this page
+        # A revision is stored if the previous page made a write, and then opened this page.
+        if revision := browser_storage().pop(LAST_WRITE, None):
             self._show(revision, is_undoable=True)
 
     def _follow(self, result: ApplyResult) -> None:

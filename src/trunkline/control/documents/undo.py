@@ -156,7 +156,7 @@ def _merge(key: Key, versions: _Versions, present: Config) -> Document:
         after = after or DEFAULT_SETTINGS
     if now is None:
         raise DocumentError([Problem(source, "", Reason("deleted_later"))])
-    # A team must not get back the secrets that an object had while it belonged to another team.
+    # A team must not get back the secrets that an object had while it was shared or belonged to another team.
     is_handed_over = isinstance(after, TeamObject) and isinstance(now, TeamObject) and after.team != now.team
     if before is None or after is None or is_handed_over:
         raise DocumentError([Problem(source, "", changed_later)])
