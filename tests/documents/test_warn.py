@@ -105,8 +105,8 @@ CASES: list[tuple[str, list[Document], str]] = [
     ("a PTR record without its final dot", [zone("2.0.192.in-addr.arpa", records("9", "PTR", "w.example.net"))],
      "the PTR of 9.2.0.192.in-addr.arpa points to w.example.net.2.0.192.in-addr.arpa., which does not exist (write w"),
     ("a reverse zone named after its network", [zone("192.168.0")],
-     "zone 192.168.0: name: 192.168.0 is a network, and clients never query such a name (name the zone for its PTR "
-     "records 0.168.192.in-addr.arpa)"),
+     "zone 192.168.0: name: 192.168.0 is a network, and clients never query such a name (for its PTR records, use "
+     "the zone name 0.168.192.in-addr.arpa)"),
     ("a delegation without glue", [zone("example.com", records("sub", "NS", "ns.sub", "ns.example.net."))],
      "records.1.data.0: the name server ns.sub.example.com of sub.example.com has no address in this zone, so"),
     ("a signed zone", [zone("example.com", records("@", "NSEC3PARAM", "1 0 0 -"), records("@", "DNSKEY", KEY))],

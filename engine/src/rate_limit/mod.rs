@@ -23,8 +23,8 @@ use crate::wire::{rcode, u16_at};
 
 /// The flag AA in the third byte of a message.
 const AUTHORITATIVE: u8 = 0x04;
-/// In each of eight bytes, the bit that makes an ASCII letter lower case. Setting it also makes some other
-/// bytes equal, but these do not occur in real names.
+/// A mask that turns eight ASCII letters into lower case at once. It also merges some other characters, such
+/// as `[` and `{`, which do not occur in real names.
 const LOWER_CASE: u64 = 0x2020_2020_2020_2020;
 
 /// What to do with a response.
@@ -366,8 +366,8 @@ mod tests {
         let began = Instant::now();
         for (after, expected) in [(0, true), (50, false), (100, true)] {
             assert!(limiter.begin_batch(&limits, || began + Duration::from_millis(after)));
-            let spent = limiter.buckets.take(7, limiter.identical_cost, limiter.now);
-            assert_eq!(spent.is_none(), expected, "{after}");
+            let refused = limiter.buckets.take(7, limiter.identical_cost, limiter.now);
+            assert_eq!(refused.is_none(), expected, "{after}");
             while limiter
                 .buckets
                 .take(7, limiter.identical_cost, limiter.now)

@@ -56,6 +56,7 @@ impl TokenBuckets {
     ///
     /// The lowest 14 bits of `hash` select a set. The highest 32 bits are the tag of the bucket within that set.
     pub fn take(&mut self, hash: u64, cost: u64, now: u64) -> Option<u32> {
+        // Without a table there is no limit, so nothing is refused.
         let set = self.0.get_mut(hash as usize % SET_COUNT)?;
         let bucket = set.bucket((hash >> 32) as u32);
         let spent_until = bucket.spent_until.max(now) + cost;
@@ -144,8 +145,8 @@ mod tests {
     fn each_hash_has_its_own_bucket() {
         let mut buckets = enabled();
         assert_eq!(taken(&mut buckets, 7, 1, 0, 2), 1);
-        for (hash, fresh) in [(7, 0), (8, 1), (7 | 1 << 32, 1), (7 | 1 << 63, 1)] {
-            assert_eq!(taken(&mut buckets, hash, 1, 0, 1), fresh, "{hash:#x}");
+        for (hash, tokens) in [(7, 0), (8, 1), (7 | 1 << 32, 1), (7 | 1 << 63, 1)] {
+            assert_eq!(taken(&mut buckets, hash, 1, 0, 1), tokens, "{hash:#x}");
         }
     }
 

@@ -64,7 +64,7 @@ impl<'a> PrecomputedRecords<'a> {
         })
     }
 
-    /// Rotates the records by the number of earlier queries: the last one moves to the front.
+    /// Rotates the records one step for each earlier query. Each step moves the last record to the front.
     #[inline(always)]
     pub fn rotated(self, rotation: u64) -> Self {
         if !self.rotates || self.total == 1 {

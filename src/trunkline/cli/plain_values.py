@@ -31,6 +31,7 @@ class PlainValues:
                 return value
             if value_type is Path and _accepts_any_path(settings):
                 return Path(value)
+        # Call the method of the class, because `skip_needless_checks` has replaced that of the instance.
         typers_converter = type(param).get_runtime_param(param)
         return typers_converter.coerce(value, param=param, ctx=ctx)
 

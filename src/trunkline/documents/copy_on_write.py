@@ -100,7 +100,9 @@ class _ChangedMapping(Mapping[K, V]):
 
     def __contains__(self, key: object) -> bool:
         change = self._changes.get(cast(K, key), _Mark.UNCHANGED)
-        return key in self._base if change is _Mark.UNCHANGED else change is not _Mark.REMOVED
+        if change is _Mark.UNCHANGED:
+            return key in self._base
+        return change is not _Mark.REMOVED
 
     @overload
     def get(self, key: K, /) -> V | None: ...

@@ -13,8 +13,8 @@ from trunkline.reasons.reason import Reason
 
 
 class Silence(Document):
-    """Stops the alerts about the address of the same name for a time. Answers do not change. An alert is still sent
-    for an outage, or for a failing server that is in answers."""
+    """Temporarily stops the alerts about one address, whose name the silence has. Answers do not change. An alert is
+    still sent for an outage, or for a failing server that is in answers."""
 
     kind: ClassVar[str] = "silence"
 

@@ -35,9 +35,9 @@ class Token(Document):
     hash: str = Field(pattern="^[0-9a-f]{64}$", description="SHA-256 of the secret")
     created: float
     expires: float | None = Field(None, description="when it expires; null: never")
-    role: Role = Field(Role.ADMIN, description="its permissions; tokens of versions without roles are admins")
+    role: Role = Field(Role.ADMIN, description="its permissions; admin if created by a release without roles")
     place: str | None = Field(None, description="the only location that an agent's token may report for; null: any")
-    teams: tuple[Name, ...] = Field((), description="the teams whose names and objects it may change; none: no limit")
+    teams: tuple[Name, ...] = Field((), description="it may change only what these teams own; empty: no limit")
     user: User | None = Field(None, description="the user who got it by signing in; null: an admin has created it")
 
     def is_from_other_provider(self, issuer: str) -> bool:

@@ -49,12 +49,16 @@ class Recent:
     def note(self, report: Report) -> None:
         """Adds the check of a report, unless that check is already known or the report has no check."""
         checks = self._checks.get(report.task, {}).get(report.place)
-        if not report.checked or (checks and abs(report.checked - checks.at[-1]) <= SAME_CHECK_TOLERANCE):
+        checked_at = report.checked
+        if not checked_at:
+            return
+        is_known = checks and abs(checked_at - checks.at[-1]) <= SAME_CHECK_TOLERANCE
+        if is_known:
             return
         if checks is None:
             checks = _Checks()
             self._checks.setdefault(report.task, {})[report.place] = checks
-        checks.add(report.checked, report.latency, report.state)
+        checks.add(checked_at, report.latency, report.state)
 
     def forget(self, tasks: Iterable[Task]) -> None:
         """Removes the checks of deleted tasks."""

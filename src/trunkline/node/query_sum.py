@@ -15,8 +15,8 @@ MAX_READING_INTERVAL = 10.0
 """The maximum seconds between two readings of a node."""
 
 MISSING_AFTER = 25.0
-"""The age in seconds at which the reading of a node counts as missing. It allows for a restart of that node, whose next
-reading comes MIN_COUNTED_SECONDS later."""
+"""The age in seconds at which the reading of a node counts as missing. That is long enough for the node to restart, and
+to count for MIN_COUNTED_SECONDS before it sends a reading."""
 
 MAX_READING_DELAY = 3.0
 """Seconds by which the next reading of a node may be late. After that, the node's last reading counts less and less,
@@ -42,8 +42,8 @@ class Reading:
     def weight(self, now: float) -> float:
         """The share of these queries that still count.
 
-        If no newer reading comes, the share falls to zero within WINDOW. If the node has stopped, its queries appear at
-        the other nodes at the same pace, so the sum stays the same.
+        If no newer reading comes, the share falls to zero within WINDOW. If the node has stopped, its clients ask the
+        other nodes. Their counts rise as fast as this share falls, so the sum stays the same.
         """
         delay = max(now - self.taken_at - self.interval - MAX_READING_DELAY, 0.0)
         return max(1 - delay / WINDOW, 0.0)

@@ -151,7 +151,7 @@ class _Reply:
             raise HungUp(Reason("hung_up"))
         if not self.head and not self._needed and b"\n" in self._data:
             self._take_head(b"\n\n")
-        elif not self.head or self._body.needs_end:
+        elif not self.head or self._body.has_framing:
             raise HungUp(Reason("http_cut_short"))
         else:
             self._body.is_whole = True

@@ -126,7 +126,7 @@ def body_of(head: Head, method: str) -> _Sized | _Chunked:
 
     The reader's `take` is given the next data from the server, and returns the part that belongs to the body. `take`
     raises BadReply if the framing is invalid. `is_whole` says that the body has ended.
-    `needs_end` says that the body is incomplete if the connection closes before `is_whole` is set.
+    `has_framing` is true if a length or a last chunk ends the body, so that an earlier close leaves it incomplete.
     """
     if method == "HEAD" or head.status in STATUSES_WITHOUT_BODY:
         return _Sized(0)
@@ -139,7 +139,7 @@ class _Sized:
     def __init__(self, length: int | None) -> None:
         self._left = length
         self.is_whole = length == 0
-        self.needs_end = length is not None
+        self.has_framing = length is not None
 
     def take(self, data: bytes) -> bytes:
         if self._left is None:
@@ -157,7 +157,7 @@ class _Chunked:
         self._rest = b""  # the beginning of an incomplete size line
         self._left = 0  # the bytes that are left of the current chunk
         self.is_whole = False
-        self.needs_end = True
+        self.has_framing = True
 
     def take(self, data: bytes) -> bytes:
         data = self._rest + data

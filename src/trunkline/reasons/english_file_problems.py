@@ -47,8 +47,8 @@ FILE_PROBLEMS: Mapping[str, str] = {
     "nameserver_is_cname": "the name server {name} is a CNAME or below a DNAME, which resolvers do not follow | give "
     "it A or AAAA records instead",
     "nameserver_without_address": "the name server {name} has no address in this zone",
-    "zone_is_network": "{name} is a network, and clients never query such a name | name the zone for its PTR "
-    "records {reverse}",
+    "zone_is_network": "{name} is a network, and clients never query such a name | for its PTR records, use the "
+    "zone name {reverse}",
     "glue_missing": "the name server {name} of {cut} has no address in this zone, so resolvers cannot find it",
     "zone_name_twice": "{name} contains the name of the zone twice",
     "target_missing": "the {type} of {owner} points to {target}., which does not exist",
@@ -77,7 +77,8 @@ FILE_PROBLEMS: Mapping[str, str] = {
     "{name} on the command line, or with the file name {name}.zone",
     "remove_spaces": "a line that begins with a space has the name of the line above: remove the space before {name}",
     "octal_escapes": "read as {name}, because the escapes in this file are octal numbers, as Route 53 writes them",
-    "apex_label": "{given} is read as {name}, because GoDaddy also writes @ for the zone within names | write {name}",
+    "apex_label": "{given} is read as {name}, because GoDaddy writes @ for the zone's name even inside a longer name "
+    "| write {name}",
     "origin_without_dot": "the origin {name} has no final dot, and is read as if it had one; BIND would read {literal} "
     "| write {name}. with a final dot",
     "apex_without_dot": "{zone} has no final dot, so these NS records belong to {zone}.{zone}, and the zone has none "

@@ -16,7 +16,7 @@ class NodeRole(StrEnum):
 
 
 class RolloutState(StrEnum):
-    """Whether a node waits with a new revision, because other nodes apply it first.
+    """Whether a node delays a new revision until other nodes have applied it.
 
     The state changes from "waiting" to "held" if the node waits longer than `settings.rollout.wait`.
     """
@@ -81,7 +81,7 @@ class Member:
 
 @dataclass(frozen=True)
 class Promoted:
-    """The new primary, and the first revision for which it decides about writes.
+    """The new primary, and the revision from which it is in charge of writes.
 
     `replaced` is the URL of a former primary that could not be reached. It is empty after a planned switch, which loses
     no write. `silent` lists the other nodes that could not be reached during a forced switch. The new primary lacks any

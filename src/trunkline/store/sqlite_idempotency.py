@@ -29,6 +29,7 @@ class UsedKeys:
 
         If there are more, the keys of writes that changed something are preferred, and then the newer keys.
         """
+        # The column `made` is 1 if the write changed something.
         return self._select("WHERE revision BETWEEN ? AND ? ORDER BY made DESC, at DESC LIMIT ?", [first, last, limit])
 
     def newest(self, limit: int) -> tuple[UsedToken, ...]:

@@ -103,7 +103,8 @@ where
     IpAddr: From<[u8; ADDRESS_LENGTH]>,
 {
     let (&source, rest) = body.split_first_chunk::<ADDRESS_LENGTH>()?;
-    let (ports, tlvs) = rest.get(ADDRESS_LENGTH..)?.split_first_chunk::<PORTS_LENGTH>()?;
+    let (_destination, rest) = rest.split_first_chunk::<ADDRESS_LENGTH>()?;
+    let (ports, tlvs) = rest.split_first_chunk::<PORTS_LENGTH>()?;
     let source_port = u16::from_be_bytes(*ports.first_chunk()?);
     Some((SocketAddr::new(source.into(), source_port), tlvs))
 }

@@ -22,7 +22,7 @@ def set_up(scenario: Scenario, teams: Sequence[str] = ()) -> Change:
     """The change that creates the objects of the scenario.
 
     A zone that already exists stays as it is. If any other object exists, the change is refused with DocumentError.
-    If the caller is in `teams`, the objects belong to the team that owns the scenario's name.
+    `teams` are the caller's teams. The objects go to the team that owns the scenario's name, or else to the first team.
     """
 
     def derive(present: Config) -> Draft:
@@ -40,7 +40,8 @@ def set_up(scenario: Scenario, teams: Sequence[str] = ()) -> Change:
 def remaining_steps(config: Config, scenario: Scenario, created: Sequence[Document]) -> tuple[str, ...]:
     """What the operator still has to do after these objects of the scenario were created."""
     has_new_zone = any(isinstance(document, Zone) for document in created)
-    lines = () if config.settings.by_line else locations_by_line({*config.locations, *config.found_lines}, config)
+    suggests_by_line = not config.settings.by_line
+    lines = locations_by_line({*config.locations, *config.found_lines}, config) if suggests_by_line else ()
     return next_steps(scenario, new_zone=has_new_zone, lines=dict(lines))
 
 

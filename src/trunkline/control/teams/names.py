@@ -56,7 +56,10 @@ class NameRights:
             return foreign
         for ancestor in with_parents(name):
             zone = self._before.zone_of(ancestor)
-            if zone is None or self.foreign_within(zone.name) is None:
+            if zone is None:
+                continue
+            owns_whole_zone = self.foreign_within(zone.name) is None
+            if owns_whole_zone:
                 continue
             if ancestor == zone.name:
                 # Resolvers reach the whole zone through the addresses of its name servers.
@@ -83,7 +86,8 @@ class NameRights:
         parent = name.removeprefix("*.")
         for foreign in self._foreign_below(parent):
             ancestors = with_parents(foreign.name)
-            # The wildcard's sibling on the way to the foreign name. If it exists, the wildcard does not match below it.
+            # For *.example.com and a.b.example.com, the sibling is b.example.com. A sibling that exists hides itself
+            # and all names below it from the wildcard.
             sibling = ancestors[ancestors.index(parent) - 1]
             is_hidden = _exists(sibling, zone, self._before) and _exists(sibling, zone, self._after)
             if not is_hidden and self._is_in_zone(foreign.name, zone):
@@ -97,7 +101,8 @@ class NameRights:
             return None
         if foreign.name == name and foreign.team:
             return foreign
-        # Without a wildcard, only `name` itself changes between NXDOMAIN and an empty answer.
+        # Names below `name` are affected only if there is a wildcard. Otherwise just the answer for `name` changes,
+        # between NXDOMAIN and an empty one.
         wildcards = [f"*.{ancestor}" for ancestor in with_parents(name)]
         configs = (self._before, self._after)
         has_wildcard = any(_exists(wildcard, zone, config) for wildcard in wildcards for config in configs)

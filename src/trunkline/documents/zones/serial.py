@@ -34,8 +34,11 @@ def is_newer(serial: int, other: int) -> bool:
 
 
 def published_serial(config: Config, zone: Zone, copied: int = 0, offset: int = 0) -> int:
-    """The serial that the zone is served with. `copied` is the newest revision that its copies at other name servers
-    depend on; see `copied_revisions`. `offset` grows when the flattened addresses in these copies change."""
+    """The serial that the zone is served with.
+
+    Other name servers may hold copies of the zone. `copied` is the newest revision of the documents that go into such a
+    copy; see `copied_revisions`. `offset` grows when the flattened addresses in the copies change.
+    """
     revision = max(copied + config.serial_skip.skipped, _revision(config, zone))
     serial = _serial_at(zone, revision, config.kept_serials.get(zone.name))
     return serial if _is_only_a_copy(zone) else (serial + offset) % SERIALS
@@ -141,12 +144,14 @@ def kept_serials(before: Config, after: Config, *, is_written: bool = False) -> 
             revision = max(revision, after.revisions.get((KeptSerial.kind, name), 0))
             next_serial = _serial_at(answered_zone, revision + skipped, kept_serial)
             is_needed = kept_serial is None or not used_serials.precedes(next_serial)
-        elif kept_serial:  # the zone continues from the kept serial once it has a serial of its own again
+        elif kept_serial:
+            # The zone is deleted, awaits a transfer, or is only a copy. Later it may continue from the kept serial.
             is_needed = is_newer(serial, kept_serial.serial)
         else:
             is_needed = not _has_only_revisions(before.zones.get(name))
         if is_needed:
-            put.append(KeptSerial(name=name, serial=serial, after=after.revision + skipped - step_back))
+            base_revision = after.revision + skipped - step_back
+            put.append(KeptSerial(name=name, serial=serial, after=base_revision))
     return put, deleted
 
 
@@ -156,11 +161,12 @@ def _used_serials(config: Config, name: str) -> _UsedSerials | None:
     kept_serial = config.kept_serials.get(name)
     if zone is None or zone.awaits_transfer or (kept_serial and _is_only_a_copy(zone)):
         return _UsedSerials(kept_serial.serial, kept_serial.serial) if kept_serial else None
-    follows_soa_record = _is_only_a_copy(zone) or not (kept_serial or _has_copies(zone))
+    grows_with_revisions = kept_serial is not None or _has_copies(zone)
+    follows_soa_record = _is_only_a_copy(zone) or not grows_with_revisions
     if zone.soa_serial is not None and follows_soa_record:
         return _UsedSerials(zone.soa_serial, zone.soa_serial, is_reusable=True)
     revision = _revision(config, zone)
-    newest_revision = config.revision + config.serial_skip.skipped if zone.secondaries else revision
+    newest_revision = (config.revision + config.serial_skip.skipped) if zone.secondaries else revision
     return _UsedSerials(
         lowest=_serial_at(zone, revision, kept_serial), highest=_serial_at(zone, newest_revision, kept_serial)
     )
@@ -172,7 +178,7 @@ def _has_only_revisions(zone: Zone | None) -> bool:
 
 
 def corrections(before: Config, after: Config) -> tuple[Sequence[Document], Sequence[Key]]:
-    """Corrects serials that have decreased between two stored configs, or may have been used for other records.
+    """Corrects serials that decreased from `before` to `after`, or that may have been served with other contents.
 
     Returns the documents to write and the keys to delete. Call this function again after the result is written.
     """

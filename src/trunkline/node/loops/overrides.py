@@ -69,7 +69,7 @@ class OverrideEnds(Loop):
     def _seconds_left(self, since: float, expires: float, now: Now) -> float:
         arrival = self._arrivals[since]
         by_duration = math.inf
-        if since:
+        if since:  # 0 means that the start is unknown, and so is the duration
             elapsed = now.monotonic - arrival.at
             by_duration = expires - since - elapsed
             if arrival.is_new:

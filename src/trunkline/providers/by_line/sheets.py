@@ -85,7 +85,10 @@ def _read_workbook(file: ExportFile) -> list[Sheet]:
 
 
 def _check_archive(file: ExportFile) -> None:
-    """Refuses other ZIP files and large workbooks. Reading a member never returns more than its stated size."""
+    """Refuses ZIP files that are not xlsx, and workbooks that are too large.
+
+    The stated sizes can be trusted, because `zipfile` never reads beyond them.
+    """
     with zipfile.ZipFile(io.BytesIO(file.data)) as archive:
         members = archive.infolist()
     if not any(member.filename == "[Content_Types].xml" for member in members):

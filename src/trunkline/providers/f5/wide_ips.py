@@ -28,12 +28,12 @@ from trunkline.providers.settings import Settings, Unusable
 POOL_MODES = ("round-robin", "ratio", "random", "global-availability", "topology")
 
 PERSISTENCE_MASKS = {"persist-cidr-ipv4": 24, "persist-cidr-ipv6": 48}
-"""The settings for the size of a client network, with the prefix lengths that sticky answers have."""
+"""BIG-IP's setting for the size of a client network → the fixed prefix length of trunkline's sticky answers."""
 
 RECORD_FIELDS = {"mx": {"priority": 10}, "srv": {"priority": 10, "weight": 10, "port": 0}}
 """The types of wide IPs that become plain records.
 
-Each type has the member settings that precede the host name in the data of a record, with their defaults.
+Each type maps to the numbers before the host name in its records, and their defaults. Pool members set these numbers.
 """
 
 _PATTERN = re.compile(r"[*?]")
@@ -69,7 +69,7 @@ class WideIpReader:
             text = f"its iRules are not converted: {', '.join(map(plain_name, rules))}"
             self.caveats.append(Caveat(text, "if they change answers, express that with lines and pools"))
         is_answered = self._add_records() if self.entry.type in RECORD_FIELDS else self._add_addresses()
-        settings.skip("topology-prefer-edns0-client-subnet")  # without answers, it has no effect
+        settings.skip("topology-prefer-edns0-client-subnet")  # already read if there are answers, else without effect
         if not is_answered:
             text = "left out, because it has no pool with an enabled member"
             self.caveats.append(Caveat(text, "if BIG-IP's BIND has records for it, add them to the zone"))
@@ -164,10 +164,10 @@ class WideIpReader:
         return read_pool(self.servers, entry, record_type) if entry else None
 
     def _with_persistence(self, steering: Steering, wide_ip: WideIp) -> Steering:
-        """Makes draws sticky if the wide IP or a pool keeps clients with their server."""
+        """Makes weighted choices sticky if the wide IP or a pool keeps each client on the same server."""
         settings = self.entry.settings
         is_persistent = is_on(settings, "persistence")
-        settings.skip("ttl-persistence")  # persistence is listed
+        settings.skip("ttl-persistence")  # the caveat about persistence covers this setting too
         masks = {key: settings.number(key, length) for key, length in PERSISTENCE_MASKS.items()}
         static_pools = {without_folder(pool.name) for pool in wide_ip.all_pools if pool.is_sticky}
         groups = [
