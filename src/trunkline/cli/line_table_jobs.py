@@ -163,7 +163,9 @@ def diff(
 
 
 def compare(session: Session, file: File, format_: Format = "", line: Line = "") -> None:
-    """Compare a file with the line table, without importing it. An imported file is equal to its own layer.
+    """Compare a file with the line table, without importing it.
+
+    The table includes imported files, so a file that was already imported is compared with itself.
 
     For example: trunkline lines compare GeoLite2-ASN.mmdb
     """

@@ -30,7 +30,9 @@ class _Limits(Part):
     """The fields that have the same name in `rate_limit` and in `floods`."""
 
     slip: Slip = Field(
-        2, description="above a rate, one response in this many is sent truncated, the others are dropped; 0: all are"
+        2,
+        description="of the responses above a rate, one in this many is sent truncated and the others are dropped; "
+        "0: all are dropped",
     )
     exempt: Prefixes = Field((), description="CIDR prefixes of trusted resolvers: no limit per network applies to them")
 
@@ -160,7 +162,7 @@ class Retention(Part):
     )
     alert_days: Days = Field(90, description="days that alerts are kept")
     switch_days: Days = Field(90, description="days that changes of answers are kept; explain reaches as far back")
-    node_days: Days = Field(30, description="a node that cannot be reached; then it is removed from the list of nodes")
+    node_days: Days = Field(30, description="days until an unreachable node is removed from the list of nodes")
     log_megabytes: Annotated[int, Field(strict=True, ge=1, le=1_000_000)] = Field(
         500, description="approximate disk space of all logs; above it the oldest entries are deleted earlier"
     )
@@ -179,12 +181,12 @@ class AlertSettings(Part):
         "", description="the URL of the console, for links; default: the console of the node that sends"
     )
     time_zone: Annotated[str, StringConstraints(max_length=64)] = Field(
-        "", description="of the times in alerts, such as Asia/Shanghai; default: that of the node that sends"
+        "", description="time zone for alerts, such as Asia/Shanghai; default: that of the node that sends"
     )
     flapping_seconds: Annotated[int, Field(strict=True, ge=0, le=86_400)] = Field(
         300,
-        description="what fails again within this time after its recovery is flapping: one alert says so, and the "
-        "next follows when it has been stable for as long; 0: every change is sent",
+        description="an object is flapping if it fails again within this time after its recovery. One alert reports "
+        "that, and the next is sent when the object has been stable for this time; 0: every change is sent",
     )
 
     @property
@@ -204,9 +206,9 @@ class Settings(Document):
     brake: Brake = Field(Brake(), description="limit on answers that change at once")
     tie: Literal["down", "keep"] | None = Field(
         None,
-        description="what it means that half of all locations find a server down and half find it up: it is down, or "
-        "it keeps its last status; default: keep where several nodes run, so that one broken uplink takes out no "
-        "server, else down",
+        description="the status of a server that exactly half of the locations find down: down, or keep for its "
+        "previous status. The default is down with one node. With several nodes it is keep, so that one node's broken "
+        "uplink takes no server out of answers",
     )
     by_line: bool = Field(
         False,
@@ -231,7 +233,7 @@ class Settings(Document):
     )
     alerts: AlertSettings = Field(
         AlertSettings(),
-        description="link and time zone in alerts, and servers that flap",
+        description="the console link and time zone in alerts, and when an object counts as flapping",
     )
     sign_in: SignIn = Field(SignIn(), description="sign-in with an identity provider, by OpenID Connect")
 
