@@ -11,6 +11,7 @@ from typer.testing import CliRunner, Result
 
 from tests.api.conftest import gtm, node, tutorial, tutorial_documents
 from tests.support.node_process import NodeProcess
+from trunkline.cli import node_client
 from trunkline.cli.app import create_cli
 from trunkline.client import Client
 
@@ -29,6 +30,7 @@ def cli() -> Typer:
 def run(cli: Typer, node: NodeProcess, gtm: Client, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Run:
     """Runs one command in an empty folder: `run("show", "pools")`."""
     monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(node_client, "NOTICE_AFTER", 3600.0)  # the output must not depend on the machine's speed
     defaults = {"TRUNKLINE_URL": node.url, "TRUNKLINE_STATE": str(node.state), "COLUMNS": "100"}
 
     def type_in(*arguments: str, typed: str = "", **environment: str) -> Result:
