@@ -266,15 +266,15 @@ def _since(node: Node, address: str) -> float:
 
 def set_down(web: subprocess.Popen[str], down: frozenset[str]) -> None:
     """Makes the `web_server` fail at these addresses, and work at all others."""
-    _tell(web, " ".join(down))
+    _send_line(web, " ".join(down))
 
 
 def count_requests(web: subprocess.Popen[str]) -> int:
     """The number of requests that the `web_server` has received."""
-    return int(_tell(web, "?"))
+    return int(_send_line(web, "?"))
 
 
-def _tell(web: subprocess.Popen[str], line: str) -> str:
+def _send_line(web: subprocess.Popen[str], line: str) -> str:
     assert web.stdin
     assert web.stdout
     web.stdin.write(f"{line}\n")
