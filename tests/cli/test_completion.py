@@ -37,6 +37,7 @@ def complete(shell: str, typed: str, folder: Path, **environment: str) -> list[s
 
 @pytest.mark.usefixtures("tutorial")
 @pytest.mark.parametrize(("typed", "expected"), COMPLETED.items(), ids=COMPLETED)
+@pytest.mark.slow
 def test_a_word_is_completed(node: NodeProcess, tmp_path: Path, typed: str, expected: str) -> None:
     assert complete("bash", typed, tmp_path, TRUNKLINE_STATE=str(node.state)) == [expected]
 

@@ -27,6 +27,8 @@ from trunkline.documents.document import Document
 from trunkline.documents.maintenance import Maintenance
 from trunkline.results.logs import LoggedAlert
 
+pytestmark = pytest.mark.slow
+
 KINDS = [
     "outage",
     "disabled_names",

@@ -1,5 +1,6 @@
 """Changed copies of large mappings are like changed dictionaries."""
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -13,6 +14,7 @@ CHANGES = st.lists(st.tuples(st.dictionaries(KEYS, st.text(max_size=2), max_size
 
 
 @given(size=st.sampled_from([0, 5, copy_on_write.MAX_COPIED_SIZE + 10]), changes=CHANGES)
+@pytest.mark.slow
 def test_a_changed_copy_is_like_a_changed_dictionary(size: int, changes: list[tuple[dict[int, str], set[int]]]) -> None:
     wanted = dict.fromkeys(range(size), "first")
     copies = [(with_changes(wanted, {}), wanted)]

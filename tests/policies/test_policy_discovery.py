@@ -92,6 +92,7 @@ def test_every_policy_has_its_section(name: str) -> None:
     assert f"\n## {name}\n" in (ROOT / "docs" / "policies.md").read_text()
 
 
+@pytest.mark.slow
 def test_other_modules_name_no_policy() -> None:
     compared = {
         (file.name, one.value)

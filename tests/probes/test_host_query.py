@@ -103,6 +103,7 @@ async def test_a_response_is_read(question, respond, expected):
         assert await HostResolver([address]).resolve(question) == expected
 
 
+@pytest.mark.slow
 def test_a_damaged_response_is_read_as_by_dnspython_or_refused():
     query = dns.message.make_query(*HOST, options=[dns.edns.ECSOption("10.1.0.0", 24)])
     edges = [f"edge.example.org. 20 IN A 192.0.2.{number}" for number in (1, 2)]

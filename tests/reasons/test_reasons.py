@@ -112,6 +112,7 @@ def made_in_the_source() -> Iterator[tuple[str, set[str]]]:
                 yield from ((one.value, names) for one in codes if isinstance(one, ast.Constant))
 
 
+@pytest.mark.slow
 def test_reasons_are_made_with_the_parameters_that_their_templates_have() -> None:
     found = [*made_in_the_source()]
     assert len(found) > 50

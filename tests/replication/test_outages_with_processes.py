@@ -19,6 +19,8 @@ from tests.support.ports import free_port
 from tests.support.processes import CLIENTS, MOBILE, TELECOM, Node, running_node
 from tests.support.waiting import eventually
 
+pytestmark = pytest.mark.slow
+
 ACME = "_acme-challenge.example.com"
 
 
@@ -130,7 +132,6 @@ def without_etcd(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Nod
         yield node, answers
 
 
-@pytest.mark.slow
 def test_without_its_store_a_node_answers_as_before_and_is_healthy(
     without_etcd: tuple[Node, dict[str, set[str]]],
 ) -> None:
@@ -140,7 +141,6 @@ def test_without_its_store_a_node_answers_as_before_and_is_healthy(
     assert node.run("healthcheck").returncode == 0
 
 
-@pytest.mark.slow
 def test_status_and_metrics_work_without_the_store(without_etcd: tuple[Node, dict[str, set[str]]]) -> None:
     """Roblox: what showed the state of the cluster depended on the cluster that had failed."""
     node, _ = without_etcd

@@ -36,6 +36,7 @@ class Direct:
         return ()
 
 
+@pytest.mark.slow
 async def test_one_of_two_replicas_sends_the_alerts_when_the_primary_is_gone(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

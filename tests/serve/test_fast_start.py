@@ -186,6 +186,7 @@ main()
 """
 
 
+@pytest.mark.slow
 def test_node_does_not_load_what_it_does_not_use(tmp_path: Path) -> None:
     options = ["--dns", f"127.0.0.1:{free_port()}", "--http", "127.0.0.1:0", "--state", str(tmp_path)]
     command = [sys.executable, "-c", PRINTS_ITS_MODULES, "serve", *options]

@@ -47,6 +47,7 @@ def with_random_change(zone: Zone, rng: random.Random) -> Zone:
 
 
 @pytest.mark.parametrize("keys", [None, KEYS], ids=["unsigned", "signed"])
+@pytest.mark.slow
 def test_changes_in_a_row_give_the_same_zone_and_answers(keys: ZoneKeys | None) -> None:
     rng = random.Random(1)
     zone = example(40)

@@ -187,6 +187,7 @@ def test_each_client_is_judged_by_its_most_specific_line_with_a_location(seed):
         assert status.on(lines).available == (2 * len(deciding & failing) < len(deciding)), lines
 
 
+@pytest.mark.slow
 def test_a_change_on_one_line_computes_only_its_answers_that_depend_on_the_server(monkeypatch):
     """10,000 access domains with 50 different settings and 20 lines; half of them use the server."""
     lines = [f"cn_mobile_{province}" for province in PROVINCES[:10]] + [

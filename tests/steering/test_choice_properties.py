@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -18,6 +19,8 @@ from trunkline.steering.candidates import is_non_preemptive
 from trunkline.steering.choice import WITHOUT_RECORDS, Choice, Draw
 from trunkline.steering.choose import choose, choose_for_each, configured_lines
 from trunkline.steering.memory import documents_to_store
+
+pytestmark = pytest.mark.slow
 
 GIVEN = ("sorry.example.net",)
 ENABLED = {"enabled": True}

@@ -24,6 +24,8 @@ from trunkline.steering import spill_choices
 from trunkline.steering.shares import shares
 from trunkline.steering.spill import Clients, divide_clients
 
+pytestmark = pytest.mark.slow
+
 SERVERS = "abcde"
 COMPILER = Compiler(given.carriers())
 UP = Status(Health.OK, True, text("up"))
