@@ -38,7 +38,7 @@ def pages(runs: Mapping[str, Run]) -> dict[Path, str]:
 
 def digits(value: float, significant: int = 2) -> str:
     """A number with so many significant digits, and without an exponent: `0.0071`, `4.0` or `190,000`."""
-    rounded = f"{value:.{significant - 1}e}"
+    rounded = f"{float(value):.{significant - 1}e}"  # for a missing figure, `float` raises an error with its name
     exponent = int(rounded.partition("e")[2])
     decimals = max(significant - 1 - exponent, 0)
     return f"{float(rounded):,.{decimals}f}"
