@@ -25,7 +25,9 @@ def apply(page: Page, zone: str = "example.com") -> None:
     page.get_by_role("button", name="Review and apply").click()
     expect(page.get_by_role("heading", name=f"zone {zone}")).to_be_visible()
     expect(page.get_by_label("Reason (saved in the history)")).to_be_focused()
+    expect(page.get_by_text("Changes in the draft")).to_be_visible()
     page.keyboard.press("Enter")
+    expect(page.get_by_text("Changes in the draft")).to_be_hidden()  # the notice below may be that of an earlier write
     expect(page.get_by_text("Applied as revision")).to_be_visible()
 
 
